@@ -8,7 +8,7 @@
 #include "analysis/text/severity.h"
 
 const struct figure_kind figure_kinds[] = {
-    {"tradeoff", "the rows of the scorecard that the answer names, and the expectations", figure_tradeoff, false},
+    {"tradeoff", "the scorecard rows that the summary mentions, and the expectations", figure_tradeoff, false},
     {"compare", "differences to the first variant, seed by seed, with their intervals", figure_compare, false},
     {"seeds", "distribution of measures over the seeds", figure_seeds, false},
     {"sweep", "measures over the parameters that 'vary' lists", figure_sweep, false},

@@ -210,7 +210,7 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     g_string_append(drawing->script, "\naxis = ");
     script_axis(drawing->script, 'x', &lanes.axis);
     g_string_append_printf(drawing->caption, "Faults and outages.%s",
-                           lanes.proved ? " An outage has the mark of the fault that is proved to cause it." : "");
+                           lanes.proved ? " Each outage is marked with the fault that was shown to cause it." : "");
     script_take(drawing->script, "head", g_strdup(figure_label(drawing, "available")));
     figure_note(drawing, "Right: share of the time without an outage.");
     shown_runs_tell(drawing, results, runs);

@@ -108,7 +108,7 @@ static const char *bin_read(void *context, const struct csv_row *row)
     if (!g_str_equal(row->texts[HISTOGRAM_LATENCY], latencies->kind))
         return NULL;
     if (bin.from < 0 || bin.to < bin.from || bin.count <= 0)
-        return "is no range of latencies with a count above 0";
+        return "is not a latency range with a count above 0";
     if (!isnan(bin.to) && count > 0 && bin.from < g_array_index(latencies->bins, struct bin, count - 1).to)
         return "is not in the order of the latencies";
     if (isnan(bin.to))
@@ -222,8 +222,8 @@ static void caption_write(const struct latencies *latencies, guint without)
         figure_note(latencies->drawing, "Curves: all messages of %.0f runs, so the tail comes from the worst runs.",
                     latencies->runs);
     if (without > 0)
-        g_string_append(caption, " Marks without a curve: percentiles of a run. Of several runs, they show the median, "
-                                 "and from 6 runs on its 95 % interval.");
+        g_string_append(caption, " Marks without a curve: per-run percentiles. They show the median across runs, with "
+                                 "a 95 % interval if there are at least 6.");
 }
 
 static bool row_has_marks(const struct latencies *latencies, guint row)

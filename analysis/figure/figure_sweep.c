@@ -61,7 +61,7 @@ static void caption_write(struct drawing *drawing, const struct swept *swept, co
         g_string_append_printf(drawing->caption, " %s", holm);
         figure_note(drawing, "%s", holm);
         if (swept->numeric && swept->lines->len > 1U + (swept->roles[swept->against] == SWEPT_LINE))
-            figure_note(drawing, "The marks of one value stand side by side.");
+            figure_note(drawing, "Markers for the same value are offset sideways.");
     }
 }
 
@@ -408,7 +408,7 @@ static int detector_write(struct drawing *drawing, const struct swept *swept)
     detector_points(drawing, swept, paths, axes);
     table_end(drawing);
     g_autofree char *along = swept_words(swept, swept->along);
-    figure_note(drawing, "Beside the marks: %s.", along);
+    figure_note(drawing, "Point labels: %s.", along);
     g_autofree char *missing = missing_words(drawing, swept->results, paths);
     if (missing != NULL)
         figure_note(drawing, "No detection was measured with %s.", missing);

@@ -113,7 +113,7 @@ static void winner_write(struct drawing *drawing, struct json_object *result, co
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GArray) scores = g_array_new(FALSE, FALSE, sizeof(struct score));
     text_index(names, "winner");
-    text_index(names, "present settings");
+    text_index(names, "current settings");
     for (guint i = 0; i < named->len; i++) {
         const struct score_row *row = score_row_at(named->pdata[i]);
         if (row == NULL || g_str_equal(row->path, tuned) || isnan(cards->scores[row - score_rows].value.centre))
@@ -145,7 +145,7 @@ int figure_tune(struct drawing *drawing, const struct results *results)
     table_begin(drawing, "candidates", "candidate,outcome,value,low,high");
     if (winner != NULL) {
         rank_add(&ranking, "winner", "on fresh seeds", field_interval(winner, "confirmed"));
-        rank_add(&ranking, "present settings", "on fresh seeds", field_interval(winner, "before"));
+        rank_add(&ranking, "current settings", "on fresh seeds", field_interval(winner, "before"));
         g_free(rows->pdata[0]); /* the legend calls the same candidate the winner */
         rows->pdata[0] = candidate_name(winner, keys);
     }
@@ -177,8 +177,8 @@ int figure_tune(struct drawing *drawing, const struct results *results)
     if (count > CANDIDATES_MAX)
         figure_note(drawing, "The plot shows the first %d of %u candidates.", CANDIDATES_MAX, count);
     g_string_append_printf(drawing->caption,
-                           "The candidates on the seeds of the search, the best first; %s is better. Means (medians "
-                           "for percentiles) of %s%s runs, with 95 %% intervals.%s",
+                           "Candidates on the search seeds, best first; %s is better. Means (medians for percentiles) "
+                           "of %s%s runs, with 95 %% intervals.%s",
                            field_is(result, "tune.goal", "maximize") ? "more" : "less", dropped ? "up to " : "",
                            field_text(result, "runs"), dropped ? " Dropped candidates had fewer runs." : "");
     return status;

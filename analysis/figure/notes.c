@@ -171,7 +171,7 @@ char *faults_difference(const struct drawing *drawing, const GPtrArray *entries,
     if (g_ptr_array_find_with_equal_func(usual, odd->pdata[0], g_str_equal, NULL))
         return g_strdup("The combinations had different faults.");
     g_autofree char *list = figure_list(drawing, odd);
-    return g_strdup_printf("The faults of %s differ from those of %s.", list,
+    return g_strdup_printf("The faults in %s differ from those in %s.", list,
                            usual->len > 1 ? "the other variants" : figure_label(drawing, usual->pdata[0]));
 }
 

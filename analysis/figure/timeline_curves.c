@@ -361,7 +361,7 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GP
     g_autofree char *window = value_words(MEASURE_SECONDS, curves.window);
     g_string_append_printf(drawing->caption, " The curves have a value for each window of %s.", window);
     if (chosen % (1U << PANEL_WAITING) >= 1U << PANEL_P50)
-        figure_note(drawing, "Latencies are drawn at the end of the wait.");
+        figure_note(drawing, "Each latency is plotted at the time when the wait ended.");
     if (curves.limited)
         figure_note(drawing, "Expectations apply to the whole run, not to each window.");
     g_autofree char *peak = rate_axis_words(curves.peak, curves.peak_factor);

@@ -196,10 +196,11 @@ void pooled_judge(const struct scenario *scenario, struct expectation_result *re
         result->advice = g_strdup(SPARSE_LOAD_ADVICE);
         return;
     }
-    result->gap = worst.verdict == OUTCOME_UNTESTED
-                      ? g_strdup_printf("the runs give %s%s, on both sides of the limit", mean, worst.words)
-                      : g_strdup_printf("the runs hardly met failures or overlaps that fill up to %.*f %% of the time",
-                                        (int)fmax(0, 1 - floor(log10(100 * missed))), 100 * missed);
+    result->gap =
+        worst.verdict == OUTCOME_UNTESTED
+            ? g_strdup_printf("the runs give %s%s, on both sides of the limit", mean, worst.words)
+            : g_strdup_printf("the runs rarely sampled failures or overlaps that account for up to %.*f %% of the time",
+                              (int)fmax(0, 1 - floor(log10(100 * missed))), 100 * missed);
     result->advice =
         g_strdup(scenario->broker.name != NULL ? ". Add longer runs" : ". To decide, add --set horizon=1y");
 }

@@ -310,7 +310,7 @@ static double with_rest_of_fault(const struct question *question, GString *why)
         fault->ends ? g_strdup_printf(". To cover the whole fault, add --set duration=%.0fs", ceil(left.end_s))
                     : censored_advice(scenario, question->run, halt);
     g_string_assign(question->advice, advice);
-    g_string_printf(why, "the load ended while the fault '%s' still did harm", fault->name);
+    g_string_printf(why, "the load ended while the fault '%s' was still affecting clients", fault->name);
     if (!share || !fault->ends || g_str_has_suffix(question->name, ".nines"))
         return share ? 0 : INFINITY;
     double load_s = seconds(scenario->duration_ns - scenario->warm_up_ns);

@@ -329,14 +329,14 @@ char *timeout_words(struct json_object *timeout)
     else
         g_string_append_printf(text, "the %s outage goes away.", side);
     if (field(timeout, "refusal") != NULL)
-        g_string_append(text, " That value is only an experiment, because the real setting cannot have it.");
+        g_string_append(text, " That value is only an experiment, because the real setting does not allow it.");
     else if (field(timeout, "setting") != NULL &&
              setting_has_flag(field_text(timeout, "key"), SETTING_LIMITED_BY_BROKER))
-        g_string_append(text, " That value is only an experiment, and a real broker may refuse it.");
+        g_string_append(text, " That value is only an experiment, and a real broker may reject it.");
     if (field(timeout, "adds") != NULL)
-        g_string_append_printf(text, " But that change adds harm: %s.", field_text(timeout, "adds"));
+        g_string_append_printf(text, " But that change has side effects: %s.", field_text(timeout, "adds"));
     if (field(timeout, "setting") != NULL)
-        g_string_append_printf(text, " In %s, the present value is %s.", field_text(timeout, "software"),
+        g_string_append_printf(text, " In %s, the current value is %s.", field_text(timeout, "software"),
                                field_text(timeout, "setting"));
     else if (field(timeout, "source") != NULL)
         g_string_append_printf(text, " In %s, see %s.", field_text(timeout, "software"), field_text(timeout, "source"));
@@ -373,7 +373,7 @@ void causes_add(const struct subject *subject)
     harms_add(subject);
     if (repetitions > 0)
         report_add(subject->report, BLOCK_NOTE,
-                   "A fault is named as a cause only if the harm goes away without it. To find out, crashq made %.0f "
-                   "repetition%s of seed %s.",
+                   "A fault is reported as a cause only if the impact goes away without it. This took %.0f rerun%s of "
+                   "seed %s.",
                    repetitions, plural_ending(repetitions), field_text(subject->result, "summary.proof.seed"));
 }

@@ -53,7 +53,7 @@ char *run_failures(struct json_object *run)
     return g_strchomp(g_strdup_printf("Seed %s failed (%s). %s", field_text(run, "seed"), reason, mismatch));
 }
 
-/* "in 2 of 30 runs, first in seed 4, at 10.000625 s, message web.1/1988, queue orders (3 breaches)" */
+/* "in 2 of 30 runs, first in seed 4, at 10.000625 s, message web.1/1988, queue orders (3 violations)" */
 static char *breach_words(struct json_object *result, struct json_object *broken)
 {
     static const char *const subjects[] = {"message", "producer", "consumer", "queue"};
@@ -70,7 +70,7 @@ static char *breach_words(struct json_object *result, struct json_object *broken
             g_string_append_printf(text, ", %s %s", subjects[i], field_text(broken, subjects[i]));
     g_string_erase(text, 0, (gssize)MIN(text->len, strlen(", ")));
     if (field_number(broken, "breaches") > 1)
-        g_string_append_printf(text, " (%s breaches)", field_text(broken, "breaches"));
+        g_string_append_printf(text, " (%s violations)", field_text(broken, "breaches"));
     return g_string_free(text, FALSE);
 }
 
@@ -80,7 +80,7 @@ static void broken_fill(struct page_table *table, struct json_object *result, bo
     for (guint i = 0; (broken = field_item(result, "broken", i)) != NULL; i++) {
         if (field_is(broken, "violation", "true") != violations)
             continue;
-        cell_add(table, violations ? outcome_rows[OUTCOME_FAILED].shown : "finding");
+        cell_add(table, violations ? outcome_rows[OUTCOME_FAILED].shown : "allowed");
         cell_add(table, field_text(broken, "property"));
         cell_take(table, breach_words(result, broken));
         cell_add(table, property_meaning(field_text(broken, "property")));
@@ -91,7 +91,7 @@ static void broken_fill(struct page_table *table, struct json_object *result, bo
 void failure_table_add(const struct subject *subject)
 {
     struct json_object *expectation;
-    struct page_table *table = report_table(subject->report, "Broken promises and failed expectations.",
+    struct page_table *table = report_table(subject->report, "Violated guarantees and failed expectations.",
                                             "k:outcome|k:condition|t:first failure|d:definition");
     broken_fill(table, subject->result, true);
     for (guint i = 0; (expectation = field_item(subject->result, "expectations", i)) != NULL; i++) {
@@ -157,7 +157,8 @@ const char *run_telling_message(struct json_object *run)
 
 void findings_add(const struct subject *subject)
 {
-    broken_fill(report_table(subject->report, "Findings: broken properties that this configuration does not promise.",
+    broken_fill(report_table(subject->report,
+                             "Allowed violations: this configuration does not guarantee these properties.",
                              "k:outcome|k:property|t:first breach|d:definition"),
                 subject->result, false);
     report_last(subject->report)->detail = true;
@@ -165,7 +166,7 @@ void findings_add(const struct subject *subject)
     for (guint i = 0; (broken = field_item(subject->result, "broken", i)) != NULL; i++) {
         g_autofree char *mismatch = mismatch_words(broken);
         if (!field_is(broken, "violation", "true") && *mismatch != '\0')
-            report_add(subject->report, BLOCK_NOTE, "The first breach of %s. %s", field_text(broken, "property"),
+            report_add(subject->report, BLOCK_NOTE, "The first violation of %s. %s", field_text(broken, "property"),
                        mismatch);
     }
 }
@@ -227,10 +228,11 @@ void property_results_add(const struct subject *subject)
     struct json_object *result = subject->result, *property;
     bool of_one = field_is(result, "summary.lists_of_one_run", "true");
     g_autoptr(GString) untested = g_string_new(NULL);
-    struct page_table *table = report_table(subject->report,
-                                            of_one ? "Promised and passed in the stored run, with the number of tests."
-                                                   : "Promised and passed, with the number of tests.",
-                                            "k:property|n:tests|d:definition");
+    struct page_table *table =
+        report_table(subject->report,
+                     of_one ? "Guarantees that held in the saved run, and how often each was checked."
+                            : "Guarantees that held, and how often each was checked.",
+                     "k:property|n:tests|d:definition");
     report_last(subject->report)->detail = true;
     table->folds = true;
     for (guint i = 0; (property = field_item(result, "properties", i)) != NULL; i++) {
@@ -254,5 +256,5 @@ void property_results_add(const struct subject *subject)
         cell_add(table, property_meaning(name));
     }
     if (untested->len > 0)
-        report_add(subject->report, BLOCK_TEXT, "Promised, but not tested: %s.", untested->str)->detail = true;
+        report_add(subject->report, BLOCK_TEXT, "Guaranteed, but not tested: %s.", untested->str)->detail = true;
 }

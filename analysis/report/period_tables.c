@@ -77,7 +77,7 @@ char *period_cell(struct json_object *estimate, enum period_id row)
     if (field(estimate, "period") == NULL)
         return g_strdup("no figure");
     if ((row == PERIOD_LOSS || row == PERIOD_LOST) && field_is(estimate, "loss_promise.complete", "true"))
-        return g_strdup("none, as promised");
+        return g_strdup("none (guaranteed)");
     bool rises = row >= PERIOD_COSTS;
     double bound = period_number(estimate, row, rises ? "low" : "high");
     if (period_number(estimate, row, "value") != rises)

@@ -67,7 +67,7 @@ static void failures_append(GString *text, struct json_object *entry)
     for (guint i = 0; (item = field_item(entry, "broken", i)) != NULL; i++) {
         if (!field_is(item, "violation", "true"))
             continue;
-        g_string_append_printf(clause_begin(text), "the promised property %s broke", field_text(item, "property"));
+        g_string_append_printf(clause_begin(text), "the %s guarantee was violated", field_text(item, "property"));
         seed_append(text, entry, item);
     }
     for (guint i = 0; (item = field_item(entry, "expectations", i)) != NULL; i++)

@@ -82,10 +82,10 @@ static const char *fault_words(struct json_object *trace)
 static void found_add(const struct subject *subject, struct json_object *trace)
 {
     bool violation = trace_is_violation(subject->result, trace), unpromised = field_is(trace, "promised", "false");
-    const char *why = field(trace, "promised") != NULL ? ", although the configuration promises it" : "";
+    const char *why = field(trace, "promised") != NULL ? ", although the configuration guarantees it" : "";
     if (!violation)
-        why = unpromised ? ", which this configuration does not promise"
-                         : " where this configuration does not promise it";
+        why = unpromised ? ", which this configuration does not guarantee"
+                         : " where this configuration does not guarantee it";
     else if (field_is(trace, "expected", "true"))
         why = "";
     else if (unpromised)
@@ -103,7 +103,7 @@ static void found_add(const struct subject *subject, struct json_object *trace)
     else if (violation)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s can break%s", trace_subject(trace), why);
     else
-        report_labelled(subject->report, BLOCK_ANSWER, "finding", "%s can break%s", field_text(trace, "property"), why)
+        report_labelled(subject->report, BLOCK_ANSWER, "allowed", "%s can break%s", field_text(trace, "property"), why)
             ->detail = aside ? harm.severity != SEVERITY_LOST : harm.severity != SEVERITY_NONE;
 }
 
@@ -419,7 +419,7 @@ static void conclusion_add(const struct subject *subject, struct json_object *la
     g_autofree char *asked = outcome == OUTCOME_HELD ? listed_words(subject->result, "asked", "") : NULL;
     const char *holds = field_count(subject->result, "asked") > 1 ? " hold " : " holds ";
     g_autofree char *covered =
-        asked != NULL ? g_strconcat(asked, holds, scope, NULL) : g_strconcat("no promise breaks ", scope, NULL);
+        asked != NULL ? g_strconcat(asked, holds, scope, NULL) : g_strconcat("no guarantee breaks ", scope, NULL);
     if (trace_is_bug(last))
         report_add(report, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
     else if (outcome == OUTCOME_HELD)

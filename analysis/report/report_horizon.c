@@ -316,7 +316,7 @@ static void assumptions_add(const struct subject *subject)
                         "assumes that a replicated message survives while any disk has it, unless an episode loses it");
     else if (trusts)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
-                        "assumes no loss in failures that the configuration promises to survive");
+                        "assumes no loss in failures that the configuration is guaranteed to survive");
 }
 
 static void omissions_add(const struct subject *subject)

@@ -95,7 +95,7 @@ static void answers_add(const struct subject *subject)
     double testing = field_number(subject->result, "runs_testing_all");
     if (testing > 0 && testing < field_number(subject->result, "struck.of_runs") && !hunt_is_swarm(subject) &&
         !(load_is_aside(subject) && result_outcome(subject->result) == OUTCOME_FAILED))
-        report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all promises and expectations.", testing,
+        report_add(report, BLOCK_ANSWER, "Only %.0f of %s seeds tested all guarantees and expectations.", testing,
                    field_text(subject->result, "struck.of_runs"));
 }
 
@@ -104,7 +104,7 @@ static void branches_add(const struct subject *subject)
     struct json_object *branches = field(subject->result, "branches");
     double seeds = field_number(branches, "seeds");
     if (seeds > 0)
-        report_add(subject->report, BLOCK_ANSWER, "%.0f seed%s also tried %s short futures from rare states.", seeds,
+        report_add(subject->report, BLOCK_ANSWER, "%.0f seed%s also tried %s short branches from rare states.", seeds,
                    plural_ending(seeds), field_text(branches, "futures"));
 }
 
@@ -115,8 +115,8 @@ static void checks_add(const struct subject *subject)
     double seeds = field_number(checks, "seeds"), skipped = field_number(checks, "skipped");
     if (seeds > 0)
         report_add(subject->report, BLOCK_ANSWER,
-                   "%.0f seed%s also drew a small check. They explored %s states, and %s finished a round.", seeds,
-                   plural_ending(seeds), field_text(checks, "states"), field_text(checks, "with_a_round"));
+                   "%.0f seed%s also model-checked a small scenario. They explored %s states, and %s finished a round.",
+                   seeds, plural_ending(seeds), field_text(checks, "states"), field_text(checks, "with_a_round"));
     if (skipped > 0)
         report_add(subject->report, BLOCK_ANSWER, "The fixed keys did not suit the model checker in %.0f seed%s.",
                    skipped, plural_ending(skipped));
@@ -177,8 +177,8 @@ static void missed_add(const struct subject *subject, const GPtrArray *marks)
     if (reached + missed == 0) /* the model has no marks */
         return;
     report_add(subject->report, BLOCK_SECTION, "Marks")->detail = true;
-    report_add(subject->report, BLOCK_TEXT, "The seeds reached %u of %u marks.%s%s", reached, reached + missed,
-               names->str, missed > 0 ? "." : "");
+    report_add(subject->report, BLOCK_TEXT, "The seeds reached %u of %u coverage points.%s%s", reached,
+               reached + missed, names->str, missed > 0 ? "." : "");
 }
 
 static void marks_add(const struct subject *subject)

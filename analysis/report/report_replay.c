@@ -5,7 +5,7 @@
 #include "analysis/report/run_answers.h"
 #include "analysis/report/sections.h"
 
-#define AS_FINDING " (a finding, because it is not promised)"
+#define AS_FINDING " (these settings do not guarantee it)"
 
 static bool is_finding(struct json_object *result, const char *property)
 {
@@ -100,7 +100,7 @@ static char *reason_words(const struct subject *subject)
     if (reason != NULL || result_outcome(result) == OUTCOME_HELD || report_find(subject->report, "verdict") != NULL)
         return reason;
     if (result_outcome(result) == OUTCOME_UNTESTED && workload_is_command(subject))
-        return g_strdup("the replay differs from the stored run; 'crashq hunt' tests a changed workload anew");
+        return g_strdup("the replay differs from the stored run; 'crashq hunt' can test a changed workload");
     if (result_outcome(result) == OUTCOME_UNTESTED)
         return g_strdup("the replay differs from the stored run; the build that wrote it would decide");
     return field(result, "stopped") != NULL ? actions_words(field_text(result, "stopped"))

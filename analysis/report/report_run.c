@@ -39,16 +39,16 @@ static char *workload_words(const struct subject *subject)
     if (field(result, "known_defects") != NULL)
         return g_strdup("Known defects explain every error that was found.");
     if (workload_is_command(subject))
-        return g_strdup("The workload held: its command ended with status 0.");
+        return g_strdup("The workload passed: its command exited with 0.");
     if (field(result, "workload_operations") == NULL)
         return NULL;
     double all = field_number(result, "workload_operations"), open = field_number(result, "workload_unanswered.count");
     g_autofree char *seed = seed_clause(result);
     if (open > 0)
         return g_strdup_printf(
-            "The model explains each answer, but %.0f of %.0f operations had no result%s. The first: %s.", open, all,
+            "Every response matches the model, but %.0f of %.0f operations had no result%s. The first: %s.", open, all,
             seed, field_text(result, "workload_unanswered.first"));
-    return g_strdup_printf("The workload held: the model explains each answer to its %.0f operation%s%s.", all,
+    return g_strdup_printf("The workload passed: the model matches every response to its %.0f operation%s%s.", all,
                            plural_ending(all), seed);
 }
 

@@ -47,16 +47,16 @@ static char *present_words(struct json_object *winner, const char *path)
     struct interval difference = winner_difference(winner);
     g_autofree char *figure = estimate_cell(measure_unit_at(path), field_interval(winner, "before"));
     if (field_number(winner, "before.count") == 0)
-        return g_strdup("a measure that the present settings lack");
+        return g_strdup("a measure that the current settings lack");
     if (field(winner, "before_failure") != NULL)
-        return g_strdup_printf("compared with %s for the present settings, which fail (%s)", figure,
+        return g_strdup_printf("compared with %s for the current settings, which fail (%s)", figure,
                                field_text(winner, "before_failure"));
     if (field(winner, "before_vacuous") != NULL)
-        return g_strdup_printf("compared with %s for the present settings, where %s", figure,
+        return g_strdup_printf("compared with %s for the current settings, where %s", figure,
                                field_text(winner, "before_vacuous"));
     if (!(difference.low > 0) && !(difference.high < 0))
-        return g_strdup_printf("which is no clear gain over %s for the present settings", figure);
-    return g_strdup_printf("compared with %s for the present settings", figure);
+        return g_strdup_printf("which is not clearly better than %s for the current settings", figure);
+    return g_strdup_printf("compared with %s for the current settings", figure);
 }
 
 static void winner_say(const struct subject *subject, struct json_object *winner, const char *path)
@@ -65,7 +65,7 @@ static void winner_say(const struct subject *subject, struct json_object *winner
     g_autofree char *figure = estimate_cell(measure_unit_at(path), field_interval(winner, "confirmed"));
     g_autofree char *present = present_words(winner, path);
     SAY(subject, "%she best candidate is %s, with %s at %s, %s.",
-        present_is_better(subject, winner) ? "Keep the present settings: t" : "T", values, name, figure, present);
+        present_is_better(subject, winner) ? "Keep the current settings: t" : "T", values, name, figure, present);
 }
 
 /* Beside the goal, it tells only the harm that the winner adds or keeps. `sides` has the winner last. */
@@ -162,12 +162,13 @@ static void verdict_add(const struct subject *subject, struct json_object *winne
 {
     guint count = field_count(subject->result, "candidates"), untested = outcome_count(subject, "untested");
     if (result_outcome(subject->result) == OUTCOME_BUG)
-        VERDICT(subject, "an internal check of crashq failed in an untested candidate. Please report it");
+        VERDICT(subject, "an assertion in crashq failed in an untested candidate. Please report it");
     else if (winner == NULL && untested > 0)
         VERDICT(subject, "no candidate qualifies: %u of %u failed, and %u could not be tested", count - untested, count,
                 untested);
     else if (winner == NULL)
-        VERDICT(subject, "no candidate qualifies: %u of %u failed. Try other values, or expect less", count, count);
+        VERDICT(subject, "no candidate qualifies: %u of %u failed. Try other values, or relax the expectations", count,
+                count);
     else if (field_number(winner, "expectations") > 0)
         VERDICT(subject, "the winner met all expectations on %s fresh seeds", field_text(subject->result, "runs"));
 }
@@ -175,7 +176,7 @@ static void verdict_add(const struct subject *subject, struct json_object *winne
 static void answers_add(const struct subject *subject, struct json_object *winner, const char *path)
 {
     g_autoptr(json_object) list = json_object_new_array();
-    entry_append_as(list, field(winner, "present"), "the present settings");
+    entry_append_as(list, field(winner, "present"), "the current settings");
     entry_append_as(list, winner, "the winner");
     for (guint i = 0; i < 2; i++)
         json_object_object_add(field_item(list, "", i), "struck", json_object_get(field(subject->result, "struck")));
@@ -240,7 +241,7 @@ static void candidates_add(const struct subject *subject, const char *path)
     figure_add(subject, (struct figure_wish){.kind = "tune", .lead = "The result of the search."});
     guint details = report->blocks->len;
     struct page_table *best =
-        candidates_table(report, "Candidates on the seeds of the search, with 95 % confidence intervals.", keys);
+        candidates_table(report, "Candidates on the search seeds, with 95 % confidence intervals.", keys);
     report_add(report, BLOCK_NOTE, "Value: %s (%s).", measure, definition);
     struct page_table *others = candidates_table(report, "The other candidates.", keys);
     report_last(report)->detail = true;

@@ -417,8 +417,8 @@ static void tail_write(const struct subject *subject)
     next_command_add(subject, "report", "", "report.html");
     report_case(report, verdict_outcome(report->verdict), report_headline(report), "verdict");
     if (report->unmodelled && result_outcome(subject->result) == OUTCOME_HELD)
-        report_case(report, OUTCOME_SKIPPED, "doubtful for the real broker, which has a rule that crashq lacks",
-                    "real broker");
+        report_case(report, OUTCOME_SKIPPED,
+                    "doubtful for the real broker, which has behaviour that crashq does not model", "real broker");
     /* Earlier releases stored a comparison as held although a variant broke a promise. */
     if (result_outcome(subject->result) == OUTCOME_HELD && judgements_first(report->cases, OUTCOME_FAILED) != NULL) {
         g_free(report->verdict);

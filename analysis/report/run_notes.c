@@ -65,8 +65,8 @@ void run_notes_add(const struct subject *subject)
         field(result, "workload_operations") != NULL || (field(result, "real") != NULL && workload_is_command(subject));
     upgrade_notes_add(subject);
     if (field(result, "node_slowed") != NULL)
-        note_add(subject, "A node computed without a pause, so crashq slowed it. That can change the measures, and the "
-                          "run may not repeat.");
+        note_add(subject, "A node was CPU-bound, so crashq throttled it. That can change the measures, and the run may "
+                          "not be reproducible.");
     warm_up_note_add(subject);
     drain_note_add(subject);
     if (field(result, "untested") != NULL && field(result, "stopped") == NULL)

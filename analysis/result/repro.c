@@ -281,8 +281,8 @@ static gboolean directory_repeats(const char *directory)
                 directory, directory);
     else
         cli_say(stderr,
-                "crashq: %s has nothing to replay, because the check found no breach. Replay the results of a run, or "
-                "of a check that found one\n",
+                "crashq: %s has nothing to replay, because the check found no violation. Replay the results of a run, "
+                "or of a check that found one\n",
                 directory);
     return FALSE;
 }

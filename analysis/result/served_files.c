@@ -220,7 +220,7 @@ static void fault_read(struct reading *reading, const char *text)
     uint32_t queues = (uint32_t)number_read(reading, "queues", reading->scenario->queue_count);
     g_autofree char *problem = reading->problem == NULL ? served_add_fault(reading->scenario, text, queues) : NULL;
     if (problem != NULL)
-        reading->problem = g_strdup_printf("'%stext' is no valid fault: %s", reading->place, problem);
+        reading->problem = g_strdup_printf("'%stext' is not a valid fault: %s", reading->place, problem);
 }
 
 static void work_read(const struct reading *reading)

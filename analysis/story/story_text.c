@@ -42,7 +42,7 @@ static const char *const frame_texts[FRAME_KINDS] = {
     [FRAME_RAFT_PRE_VOTED] = "would vote for it",
     [FRAME_RAFT_VOTE] = "asks for a vote",
     [FRAME_RAFT_VOTED] = "votes for it",
-    [FRAME_RAFT_APPEND] = "tells how far the log is committed",
+    [FRAME_RAFT_APPEND] = "reports how far the log is committed",
     [FRAME_RAFT_ENTRY] = "replicates",
     [FRAME_RAFT_APPENDED] = "has all entries so far",
     [FRAME_RAFT_MISMATCH] = "has another log",
@@ -55,12 +55,12 @@ static const char *const frame_texts[FRAME_KINDS] = {
     [FRAME_REPORTED] = "has reported the messages of all consumers",
     [FRAME_CANCELLED] = "has ended the subscription",
     [FRAME_RESUME] = "asks which of its publishes have arrived",
-    [FRAME_RESUMED] = "tells which publishes have arrived",
-    [FRAME_COPY_OFFERED] = "offers a copy",
-    [FRAME_COPY_WANTED] = "asks for the copy",
+    [FRAME_RESUMED] = "reports which publishes have arrived",
+    [FRAME_COPY_OFFERED] = "offers a snapshot",
+    [FRAME_COPY_WANTED] = "asks for the snapshot",
     [FRAME_COPY_CONSUMER] = "copies a consumer",
     [FRAME_SUBSCRIBED] = "has committed the subscription",
-    [FRAME_FULL] = "tells whether the queue is full",
+    [FRAME_FULL] = "reports whether the queue is full",
     [FRAME_ALARM] = "reports its alarms",
     [FRAME_GET] = "asks for one message",
     [FRAME_COUNT] = "asks for the length of the queue",
@@ -80,7 +80,7 @@ static const char *const frame_texts[FRAME_KINDS] = {
     [FRAME_FETCHING] = "names the offset that it sends from",
     [FRAME_FETCHED] = "sends the record",
     [FRAME_MOVED] = "is not the leader",
-    [FRAME_GROUP_STATE] = "tells the state of the group",
+    [FRAME_GROUP_STATE] = "reports the group's state",
     [FRAME_ASSIGNED] = "assigns partitions",
     [FRAME_STORED] = "answers a commit",
     [FRAME_FILL] = "copies messages that all groups have read",
@@ -114,7 +114,7 @@ char *frame_text(const struct world_shape *shape, const struct frame *frame)
                            refuses   ? "refuses its vote"
                            : rejects ? "rejects"
                            : begins  ? "begins its term"
-                           : copies  ? (frame->flags & FRAME_FIRST ? "begins a copy" : "has completed the copy")
+                           : copies  ? (frame->flags & FRAME_FIRST ? "begins a snapshot" : "has completed the snapshot")
                            : settles ? "replicates the removal of"
                            : fails   ? "replicates the failed delivery of"
                                      : frame_texts[frame->kind],

@@ -62,7 +62,7 @@ static const struct invariants_rule rules[RULE_COUNT] = {
     ROW(RETENTION_TIME, TTL, "%Q keeps %m3 for %d0, under any leader", "%A removed its offset %n2 after %d1"),
     ROW(RETENTION_SIZE, MAX_LENGTH, "%Q keeps %n0 bytes, under any leader", "%A kept %n1, from offset %n2 on"),
     ROW(COMMIT_CURRENT, SINGLE_ACTIVE_CONSUMER, "%Q stores only the commits of the members of its generation %n1",
-        "%A stored offset %n3 for %a0, which is no member of it and named generation %n2"),
+        "%A stored offset %n3 for %a0, which is not a member and named generation %n2"),
     ROW(GENERATION_STORED, SINGLE_ACTIVE_CONSUMER,
         "a member of %Q gets partitions in a new generation that is stored with its members",
         "%A gave them to %a0 in generation %n1; it has stored generation %n2, and began with %n3"),

@@ -51,7 +51,7 @@ export function aimable(cluster, film) {
     const role = part.querySelector(".role");
     if (!part.querySelector(".name")?.textContent?.startsWith("…")) part.querySelector("title")?.remove();
     role?.before(" ");
-    part.setAttribute("aria-label", `Strike ${aimOf(film, part).title} ${role?.textContent ?? ""}`.trim());
+    part.setAttribute("aria-label", `Inject a fault into ${aimOf(film, part).title} ${role?.textContent ?? ""}`.trim());
   }
   return cluster;
 }
@@ -70,7 +70,7 @@ export function menuOpen(film, part, transport) {
     });
     return button;
   });
-  menu.replaceChildren(html("div", {}, html("p", { id: "menu-title" }, `Strike ${title} at ${seconds(at)}`), ...choices));
+  menu.replaceChildren(html("div", {}, html("p", { id: "menu-title" }, `Inject a fault into ${title} at ${seconds(at)}`), ...choices));
   menu.onclick = (event) => event.target === menu && menu.close(); // a click beside it
   menu.showModal();
   const { right, top } = part.getBoundingClientRect();

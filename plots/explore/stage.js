@@ -109,7 +109,7 @@ class Card {
   follow(name) {
     const { film } = this;
     const tell = (/** @type {import("../report/report.js").Line[]} */ lines) => this.story.replaceChildren(
-      ...storyView(`The story of ${name}`, lines, (time) => transport.pause(Math.min(time + ROUNDING, transport.end)),
+      ...storyView(`Trace of ${name}`, lines, (time) => transport.pause(Math.min(time + ROUNDING, transport.end)),
         () => this.follow(undefined)));
     this.telling.abort();
     this.story.replaceChildren();

@@ -823,7 +823,7 @@ function playerAdd(box, film) {
   });
   const follow = (/** @type {string | undefined} */ name) => {
     if (film.logs) film.logs.chosen = name;
-    story.replaceChildren(...name === undefined ? [] : storyView(`The story of ${name}`, storyOf(film, name),
+    story.replaceChildren(...name === undefined ? [] : storyView(`Trace of ${name}`, storyOf(film, name),
       (time) => transport.pause(time), () => follow(undefined)));
     transport.pause(transport.now);
   };

@@ -104,7 +104,7 @@ char *supervisor_obstacle(void)
     munmap(shared, sizeof *shared);
     return trial.refused == NULL
                ? NULL
-               : g_strdup_printf("this machine refuses %s (%s)", trial.refused, g_strerror(trial.error));
+               : g_strdup_printf("this machine does not allow %s (%s)", trial.refused, g_strerror(trial.error));
 }
 
 const char *supervisor_remedy(void)

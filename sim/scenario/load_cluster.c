@@ -100,8 +100,9 @@ static void learned_read(struct loading *loading, const struct tree_node *map, s
                     "'kind: learned' needs the late heartbeats of an open connection: remove 'action', and list a "
                     "second detector that closes");
     if (detector->mistake_every_ns / 10 < detector->interval_ns)
-        problem_add(&loading->problems, (rate ? rate : map)->at,
-                    "'mistake-rate' allows more than one mistake in 10 heartbeats: lower it, or shorten 'interval'");
+        problem_add(
+            &loading->problems, (rate ? rate : map)->at,
+            "'mistake-rate' allows more than one false suspicion in 10 heartbeats: lower it, or shorten 'interval'");
     detector->only_suspects = true;
 }
 

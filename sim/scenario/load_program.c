@@ -15,7 +15,7 @@ static void pattern_check(struct loading *loading, const struct tree_node *word,
     g_autoptr(GError) error = NULL;
     g_autoptr(GRegex) regex = text != NULL ? g_regex_new(text, G_REGEX_RAW, 0, &error) : NULL;
     if (error != NULL)
-        problem_add(&loading->problems, value->at, "the pattern of '%s' is no regular expression: %s", word->text,
+        problem_add(&loading->problems, value->at, "the pattern of '%s' is not a regular expression: %s", word->text,
                     error->message);
     else if (regex != NULL && g_regex_get_capture_count(regex) == 0)
         problem_add(&loading->problems, value->at, "the pattern of '%s' needs a group for the id, as in 'got (\\S+)'",

@@ -73,7 +73,7 @@ static const struct profile_row rows[] = {
     {FOR_QUORUM, "delivery-limit", "unlimited", "rabbit_quorum_queue.erl: ra_machine_config has no default",
      .only = V3},
     {FOR_QUORUM, "delivery-limit", "20", "rabbit_quorum_queue.erl: DEFAULT_DELIVERY_LIMIT", .only = V4},
-    {FOR_QUORUM, "counted-requeues", "reject", "rabbit_channel.erl: basic.nack is no failed delivery", .only = V4_3},
+    {FOR_QUORUM, "counted-requeues", "reject", "rabbit_channel.erl: basic.nack is not a failed delivery", .only = V4_3},
     {FOR_QUEUES, "consumer-timeout", "30m", "deps/rabbit/Makefile: consumer_timeout", .only = V3 | V4_2},
     {FOR_QUEUES, "timeout-check", "1m", "deps/rabbit/Makefile: channel_tick_interval", .only = V3 | V4_2},
     {FOR_QUORUM, "consumer-timeout", "30m", "rabbit_fifo.erl: evaluate_consumer_timeout", .only = V4_3},

@@ -69,7 +69,7 @@ static const struct setting {
     {"lavinmq", "queues.*.delivery-limit", "delivery-limit", LIMIT, .words = "unlimited=unset"},
     {"nats-*", "*.heartbeat-timeout", "ping interval", "the client, seconds", .step_ns = NS_PER_S,
      .flags = SETTING_OF_CLIENT},
-    {"nats-*", "consumers.*.ack", "ack_policy", "the consumer, which must be created anew",
+    {"nats-*", "consumers.*.ack", "ack_policy", "the consumer, which must be recreated",
      .words = "manual=explicit auto=none", .flags = SETTING_OF_CONSUMER},
     {"nats-*", "queues.*.replicas", "num_replicas", .place = "the stream", .flags = SETTING_OF_STREAM},
     {"nats-*", "cluster.client-detector.timeout", "ping interval", "the client, seconds", .step_ns = NS_PER_S,

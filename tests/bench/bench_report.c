@@ -49,7 +49,7 @@ int main(void)
     command_run(NULL, (char *[]){"rm", "-r", directory, NULL}, NULL);
     g_autoptr(json_object) tree = stored_json_parse(json, &problem);
     CHECK(strstr(page, "<figure") != NULL);
-    CHECK(strstr(page, "The story of message") != NULL);
+    CHECK(strstr(page, "Trace of message") != NULL);
     printf("report of %.1f million messages: %.2f MB (target: below 5 MB), in %.1f times the %.0f s of the run\n",
            field_number(tree, "messages.attempted") / 1e6, (double)strlen(page) / 1e6, report_s / run_s, run_s);
     return 0;

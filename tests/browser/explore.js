@@ -69,7 +69,7 @@ const keyboard = {
 for (const [way, viewport, user] of [["desktop", DESKTOP, pointer], ["phone", PHONE, pointer], ["keyboard", DESKTOP, keyboard]]) {
   exploreTest(`${way}: a strike, a setting, 30 seeds, downloads and a reload`, { viewport }, async (page) => {
     assert.deepEqual(await lost(page), [0, 0]);
-    await user.press(named(page, "Strike n1 leader"));
+    await user.press(named(page, "Inject a fault into n1 leader"));
     await causes(page, /at: 5s, kill: n1/, () => user.press(page.locator("#menu button").first()));
     const [passive, active] = await lost(page);
     assert.deepEqual([passive > 0, active], [true, 0]);
@@ -171,7 +171,7 @@ exploreTest("a fault is moved, stretched and deleted with the pointer and with k
     await page.mouse.move(x + 6 + by * width / end, y + 8, { steps: 2 });
     await page.mouse.up();
   };
-  await named(page, "Strike the link n2 ↔ n3").click();
+  await named(page, "Inject a fault into the link n2 ↔ n3").click();
   await causes(page, /at: 5s, cut: n2 <-> n3, for: 3s/, () => page.locator("#menu button").first().click());
   await causes(page, /at: 3s, cut: n2 <-> n3, for: 3s/, () => drag(bar, -2));
   await causes(page, /at: 3s, cut: n2 <-> n3, for: 4s/, () => drag(page.locator(".grip"), 1));
@@ -257,7 +257,7 @@ cluster: {nodes: 3, zones: {east: [n1, n3], west: [n2]}}
 queues: {q: {replication: quorum}}
 producers: {web: {queue: q, rate: 5/s}}
 `);
-  const east = named(page, "Strike zone east");
+  const east = named(page, "Inject a fault into zone east");
   await east.waitFor();
   await settled(page);
   const band = await east.boundingBox();

@@ -44,7 +44,7 @@ static char *fate_undecided(const struct checked *checked)
             return g_strdup_printf("'%s' was not tested, because %s", text,
                                    checked->shape->client_count == 0
                                        ? "the search has no messages. Raise check.messages"
-                                       : "no schedule comes to rest. Use 'crashq hunt'");
+                                       : "no schedule reaches an idle state. Use 'crashq hunt'");
     }
     return NULL;
 }

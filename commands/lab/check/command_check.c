@@ -74,7 +74,7 @@ static bool check_rounds_suffice(void *context)
 }
 
 /* The labels of the lines that a check with --verbose prints while it runs. */
-static const char *const round_labels[] = {"covered", NULL}, *const trace_labels[] = {"finding", NULL};
+static const char *const round_labels[] = {"covered", NULL}, *const trace_labels[] = {"allowed", NULL};
 
 static bool block_is_one_of(const struct page_block *block, const char *const *labels)
 {
@@ -283,7 +283,7 @@ static int check_file(const char *file, const struct check_command_options *opti
         return status;
     bounds_fit(&scenario);
     struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);
-    if (!cli_simulates(scenario, "'check' has only the simulator, because it must copy the state of a broker")) {
+    if (!cli_simulates(scenario, "'check' works only with the simulator, because it must copy the state of a broker")) {
         status = EXIT_USAGE;
     } else if (check_unsupported(shape) != NULL) {
         cli_say(stderr, "%s: the model checker does not support %s. Remove it, or use 'crashq hunt'\n", file,

@@ -49,7 +49,7 @@ const char *order_parse(const char *json, struct order *ret_order)
     struct order *order = ret_order;
     *order = (struct order){.tree = stored_json_parse(json, &problem)};
     if (field_type(order->tree) != FIELD_OBJECT)
-        return "The request is not an object of JSON.";
+        return "The request is not a JSON object.";
     bool valid = true;
     order->text = member_of(order->tree, "text", &valid);
     order->lesson = member_of(order->tree, "lesson", &valid);

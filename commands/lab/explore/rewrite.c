@@ -219,7 +219,7 @@ struct tree_node *yaml_map_read(const char *text, char **ret_problem)
     if (problems_any(&problems) || (tree != NULL && tree->kind != TREE_MAP))
         g_clear_pointer(&tree, tree_free);
     if (tree == NULL && ret_problem != NULL)
-        *ret_problem = g_strdup("the text is no valid YAML: correct it first");
+        *ret_problem = g_strdup("the text is not valid YAML: correct it first");
     problems_clear(&problems);
     return tree;
 }

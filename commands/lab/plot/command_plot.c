@@ -37,7 +37,8 @@ static int figure_write(const struct drawing *drawing, const struct figure_kind 
     g_autofree char *stem = g_strndup(file, (gsize)(strrchr(file, '.') - file));
     g_autofree char *table = g_strconcat(stem, ".csv", NULL), *gp = g_strconcat(stem, ".gp", NULL);
     if (options->data && figure_file_is_of_result(table)) {
-        cli_say(stderr, "crashq: --data would replace %s, a file of a result. Choose another name with -o\n", table);
+        cli_say(stderr, "crashq: --data would replace %s, which is part of a result. Choose another name with -o\n",
+                table);
         return EXIT_USAGE;
     }
     signal(SIGXFSZ, SIG_IGN); /* a limit of the file size is an error like a full disk */

@@ -161,7 +161,8 @@ static void quotes_print(const struct trace_source *source, int64_t from_ns, int
 {
     g_autoptr(GArray) quotes = real_history_quotes(source->history, source->shape, from_ns, to_ns);
     if (quotes->len > 0)
-        cli_print("\nSome lines that the nodes wrote meanwhile; logs/ has all:\n");
+        cli_print("\n"
+                  "Excerpts from the node logs; the full logs are in logs/:\n");
     for (guint i = 0; i < quotes->len; i++) {
         const struct quote *quote = &g_array_index(quotes, struct quote, i);
         cli_print_line("%11.6f s  %s  %s", (double)quote->time_ns / (double)NS_PER_S,
@@ -293,8 +294,8 @@ static int trace_finding(const struct trace_options *options)
     if (options->files->len > 1 || options->around != NULL || options->only != NULL || options->all ||
         (options->as != NULL && !g_str_equal(options->as, trace_format_names[TRACE_TEXT]))) {
         cli_say(stderr,
-                "crashq: %s is a finding from a real broker, so it has only a story: give no message and no option. "
-                "Its output.txt and the logs of its nodes have more\n",
+                "crashq: %s is a finding from a real broker, so only a trace excerpt was saved. Remove the message "
+                "name and options. For more, see its output.txt and node logs\n",
                 directory);
         return EXIT_USAGE;
     }

@@ -37,7 +37,8 @@ static bool output_is_usable(const char *file)
 {
     if (!figure_file_is_of_result(file))
         return figure_directory_exists(file);
-    cli_say(stderr, "crashq: the report would replace %s, a file of a result. Choose another name with -o\n", file);
+    cli_say(stderr, "crashq: the report would replace %s, which is part of a result. Choose another name with -o\n",
+            file);
     return false;
 }
 

@@ -122,7 +122,7 @@ static bool stored_retell(const struct subject *subject, struct stored_run *run,
     bool loss_told = tells && failure_stories_add(subject, run->scenario, of);
     bool told = subject->report->blocks->len > blocks;
     if (tells && (lost ? !loss_told : !told && violation_is_stored(subject, filming.violated))) {
-        report_add(subject->report, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "broken promise", of)
+        report_add(subject->report, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "violated guarantee", of)
             ->detail = lost;
         story_add(subject, &source, &filming.message);
     }
@@ -182,7 +182,7 @@ static void retell_run(const struct subject *subject, const char *of)
     }
     if (!told && lost) {
         report_add(subject->report, BLOCK_SECTION, "The first lost message%s", of);
-        report_add(subject->report, BLOCK_TEXT, "%s. So this report cannot tell the story of the message.", reason);
+        report_add(subject->report, BLOCK_TEXT, "%s. So this report cannot trace the message.", reason);
     }
 }
 

@@ -70,8 +70,8 @@ static int change_report(const struct repro *repro, const struct scenario *scena
 static int shrink_stored(const struct repro *repro, const struct scenario *scenario, const struct request *request)
 {
     if (repro->served) {
-        cli_say(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would answer other "
-                        "faults differently. 'crashq trace' shows its events\n");
+        cli_say(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would react "
+                        "differently to other faults. 'crashq trace' shows its events\n");
         return EXIT_USAGE;
     }
     if (repro->scheduler != REPRO_TIMED) {

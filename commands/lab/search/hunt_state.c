@@ -114,7 +114,7 @@ static char *hunt_vacuous(const struct hunt *hunt)
         return NULL;
     return g_strdup(hunt->untested != NULL ? hunt->untested
                     : hunt->swarm != NULL  ? "no fault occurred"
-                                           : "no seed tested all promises and expectations");
+                                           : "no seed tested all guarantees and expectations");
 }
 
 GArray *hunt_judgements(const struct hunt *hunt)

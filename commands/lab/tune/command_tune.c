@@ -184,7 +184,8 @@ static int tune_loaded(struct scenario *scenario, const struct tune_options *opt
     if (goals > 1 || (goals == 0 && !estimates))
         cli_say(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
                         "for other measures belong in 'expect'\n");
-    else if (!estimates && !cli_simulates(scenario, "'tune' has only the simulator, because it needs hundreds of runs"))
+    else if (!estimates &&
+             !cli_simulates(scenario, "'tune' works only with the simulator, because it needs hundreds of runs"))
         return EXIT_USAGE;
     else if (scenario->point_count == 0)
         cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");

@@ -89,7 +89,7 @@ char *tune_failure(const struct experiment *experiment, gboolean complete)
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
         if (properties_any(run_violated(experiment, result)))
-            return g_strdup_printf("the promised property %s broke in seed %" G_GUINT64_FORMAT,
+            return g_strdup_printf("the %s guarantee was violated in seed %" G_GUINT64_FORMAT,
                                    run_broken_property(experiment, result), result->seed);
     }
     for (guint i = 0; i < experiment->expectations->len; i++) {

@@ -134,7 +134,7 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
                                        [SKIP_DISCONNECTED] = "was already disconnected",
                                        [SKIP_NO_LEADER] = "its queue had no leader",
                                        [SKIP_NO_LINK] = "its targets had no connections to each other",
-                                       [SKIP_NO_DATA] = "had no sound data with an fsync on its disk",
+                                       [SKIP_NO_DATA] = "had no intact, fsynced data on its disk",
                                        [SKIP_UNREAD] = "got damage that it never read: a node reads its log only when "
                                                        "it starts, so restart it soon afterwards",
                                        [SKIP_UNUSED] = "got a failing disk, and made no write or fsync of the kind "

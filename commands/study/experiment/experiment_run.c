@@ -502,7 +502,8 @@ static void run_restore(const struct experiment *experiment, guint64 seed)
     run_result_free(*result);
     *result = run_one(experiment->shape, seed, FALSE, &cut_ns);
     if (!digest_equal(before, (*result)->totals.fingerprint))
-        cli_say(stderr, "crashq: warning: seed %" G_GUINT64_FORMAT " had other events when it was repeated\n", seed);
+        cli_say(stderr, "crashq: warning: seed %" G_GUINT64_FORMAT " produced different events when it was rerun\n",
+                seed);
     (*result)->latencies = latencies;
 }
 

@@ -42,7 +42,7 @@ bool real_command_is_trusted(const struct scenario *scenario, bool is_stored)
         return true;
     if (value->at.source == 0 && (is_stored || file_is_of_result(scenario->file))) {
         cli_say(stderr,
-                "%s: crashq runs no command from the folder of a result. Give the workload with --workload COMMAND\n",
+                "%s: crashq never runs a command from a result folder. Give the workload with --workload COMMAND\n",
                 scenario->file);
         return false;
     }

@@ -353,8 +353,8 @@ static bool estimates_possible(const struct estimating *estimating)
     else if (goal != NULL && isnan(goal_setting(goal, estimating->scenarios->pdata[0])) &&
              goal_row(goal) == PERIOD_ROWS)
         cli_say(stderr,
-                "crashq: '%s' is no goal for a 'horizon': name a varied path with numbers, such as cluster.nodes, or "
-                "availability, loss-chance, lost or duplicated\n",
+                "crashq: '%s' is not a valid goal for a 'horizon': name a varied path with numbers, such as "
+                "cluster.nodes, or availability, loss-chance, lost or duplicated\n",
                 goal->written);
     else
         return problems->len == 0;

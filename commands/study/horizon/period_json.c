@@ -13,12 +13,11 @@ static const struct {
     const char *key, *text;
 } flaws[FLAWS] = {
     [FLAW_OVERLOADED] = {"overloaded", "the consumers are too slow even without a failure: raise their 'count'"},
-    [FLAW_GAPS_MATTER] = {"gaps_matter",
-                          "the harm of a failure keeps changing while it lasts: "
-                          "give the consumers more reserve, or measure a long 'duration' without 'horizon'"},
+    [FLAW_GAPS_MATTER] = {"gaps_matter", "a failure's impact keeps changing while it lasts: give the consumers more "
+                                         "spare capacity, or measure a long 'duration' without 'horizon'"},
     [FLAW_STOPPED] = {"stopped", "an episode exceeds a limit of the simulator"},
-    [FLAW_VIOLATED] = {"violated", "a promised property broke in an episode"},
-    [FLAW_BUG] = {"bug", "an internal check of crashq failed in an episode"},
+    [FLAW_VIOLATED] = {"violated", "a guarantee was violated in an episode"},
+    [FLAW_BUG] = {"bug", "an assertion in crashq failed in an episode"},
 };
 
 struct writing {

@@ -74,7 +74,7 @@ static const char *fault_problem(const struct scenario *scenario, const struct s
         (is_role(&fault->target) || is_role(&fault->other)))
         return "needs the names of its nodes, or 'all'";
     if (drifts_beside_another(scenario, fault))
-        return "can meet other maintenance at unknown times: give 'every' as a plain duration";
+        return "can overlap other maintenance at unknown times: give 'every' as a plain duration";
     return NULL;
 }
 

@@ -124,7 +124,7 @@ struct shard *shard_read(const char *directory, int *ret_status)
     g_autofree char *path = g_build_filename(directory, RESULT_SHARD_FILE, NULL);
     if (g_file_test(directory, G_FILE_TEST_EXISTS) && !g_file_test(path, G_FILE_TEST_EXISTS)) {
         cli_say(stderr,
-                "crashq: %s is no shard: it has no " RESULT_SHARD_FILE ". Give the directories that --shard wrote\n",
+                "crashq: %s is not a shard: it has no " RESULT_SHARD_FILE ". Give the directories that --shard wrote\n",
                 directory);
         *ret_status = EXIT_USAGE;
         return NULL;

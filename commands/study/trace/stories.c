@@ -50,7 +50,7 @@ static struct page_table *table_add(const struct subject *subject, const struct 
 {
     bool named = is_of_producer(shape, message);
     g_autofree char *name = named ? message_name(shape, message) : g_strdup("the cluster");
-    g_autofree char *caption = g_strdup_printf("The story of %s%s in seed %s.", named ? "message " : "", name, seed);
+    g_autofree char *caption = g_strdup_printf("Trace of %s%s in seed %s.", named ? "message " : "", name, seed);
     struct page_table *table = report_table(subject->report, caption, "n:time|k:who|t:event");
     for (guint i = 0; i < telling->lines->len; i++) {
         const struct trace_line *line = &g_array_index(telling->lines, struct trace_line, i);
@@ -73,7 +73,7 @@ void quotes_add(struct report *report, const struct trace_source *source, int64_
         return;
     g_autoptr(GArray) quotes = real_history_quotes(source->history, source->shape, from_ns, to_ns);
     struct page_table *table =
-        report_table(report, "Some lines that the nodes wrote meanwhile; logs/ has all.", "n:time|k:who|t:line");
+        report_table(report, "Excerpts from the node logs; the full logs are in logs/.", "n:time|k:who|t:line");
     for (guint i = 0; i < quotes->len; i++) {
         const struct quote *quote = &g_array_index(quotes, struct quote, i);
         cell_take(table, g_strdup_printf(EVENT_MOMENT, (double)quote->time_ns / (double)NS_PER_S));
@@ -150,7 +150,8 @@ static struct real_history *history_get(const struct subject *subject, const str
     }
     if (field_is(subject->result, "seed", seed) && subject_has(subject, LIVE_HISTORY_FILE))
         return real_history_read(subject->directory, source->shape, subject->status);
-    report_add(subject->report, BLOCK_TEXT, "The folder has no history of seed %s. Run it for its story.", seed);
+    report_add(subject->report, BLOCK_TEXT, "The folder has no history of seed %s. Run that seed to get its trace.",
+               seed);
     return NULL;
 }
 

@@ -15,7 +15,7 @@ static void settings_check(const char *side, const char *name, char *settings, G
     if (conf != NULL)
         rd_kafka_conf_destroy(conf);
     else
-        live_line_add(lines, "%s '%s': librdkafka refuses a setting. %s", side, name, problem);
+        live_line_add(lines, "%s '%s': librdkafka rejects a setting. %s", side, name, problem);
     g_free(settings);
 }
 
@@ -66,12 +66,12 @@ static void queue_check(const struct scenario *scenario, const struct scenario_q
     if (queue->replication != REPLICATION_NONE && !passive)
         live_line_add(lines, "queue '%s': Kafka replicates passively. Use 'replication: passive'", queue->name);
     if (passive && topic_lacks(queue) != NULL)
-        live_line_add(lines, "queue '%s': a topic of Kafka has no such setting. Remove '%s'", queue->name,
+        live_line_add(lines, "queue '%s': a Kafka topic has no such setting. Remove '%s'", queue->name,
                       topic_lacks(queue));
     if (rules_are_observed(&queue->rules) || queue->rules.consumer_timeout_ns > 0 || queue->delivery_limit > 0)
-        live_line_add(lines, "queue '%s': a topic of Kafka has no rules of queues. Remove them", queue->name);
+        live_line_add(lines, "queue '%s': a Kafka topic does not support queue policies. Remove them", queue->name);
     if (!queue->is_log && scenario->profile != NULL && g_strcmp0(scenario->profile->title, live_kafka.title) == 0)
-        live_line_add(lines, "queue '%s': a topic of Kafka is a log. Write 'kind: log'", queue->name);
+        live_line_add(lines, "queue '%s': a Kafka topic is a log. Write 'kind: log'", queue->name);
     bool expires =
         queue->retention_ns > 0 && queue->retention_ns <= ns_later(scenario->duration_ns, scenario->drain_ns);
     if (expires || queue->retention_bytes > 0)

@@ -239,7 +239,7 @@ _Noreturn void kafka_client_run(const struct cluster *cluster, uint32_t actor)
                                          KAFKA_ALL_BROKERS, &problem);
     }
     if (client.handle == NULL) {
-        live_fail(cluster->log, "librdkafka refuses the settings of %s: %s", self->name, problem);
+        live_fail(cluster->log, "librdkafka rejects the settings of %s: %s", self->name, problem);
         _exit(1);
     }
     if (produces)

@@ -426,7 +426,7 @@ static bool nats_send(struct session *session, const struct frame *frame)
                                                        : link_settle(link, frame->tag, frame->flags);
     if (status == NATS_MAX_PAYLOAD)
         live_fail(session->cluster->log,
-                  "libnats refuses a message of producer '%s': \"%s\". The server permits %" G_GINT64_FORMAT
+                  "libnats rejects a message from producer '%s': \"%s\". The server permits %" G_GINT64_FORMAT
                   " bytes. Lower 'size', or raise max_payload in broker.config",
                   session->producer->name, natsStatus_GetText(status), natsConnection_GetMaxPayload(link->connection));
     return status == NATS_OK && link_flush(link);

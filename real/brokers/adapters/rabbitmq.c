@@ -237,7 +237,7 @@ static char *admin_run(const struct cluster *cluster, uint32_t node, bool (*work
         const amqp_channel_close_t *closed = reply.reply.decoded;
         problem = g_strndup(closed->reply_text.bytes, closed->reply_text.len);
         if (closed->reply_code == AMQP_ACCESS_REFUSED || closed->reply_code == AMQP_PRECONDITION_FAILED)
-            live_fail(cluster->log, "RabbitMQ refuses the scenario: %s", problem);
+            live_fail(cluster->log, "RabbitMQ rejects the scenario: %s", problem);
     } else if (!done) {
         problem = g_strdup_printf("%s did not complete the request", cluster->scenario->nodes[node].name);
     }

@@ -171,7 +171,7 @@ static const struct tree_node *texts_read(struct reading *reading, const struct 
         const struct tree_node *key = map->items->pdata[i];
         g_autofree char *shown = problem_shown(key->text);
         if (!g_regex_match_simple(pattern, key->text, G_REGEX_RAW | G_REGEX_DOLLAR_ENDONLY, 0))
-            problem_add(&reading->problems, key->at, "'%s' is no valid name. %s", shown, rule);
+            problem_add(&reading->problems, key->at, "'%s' is not a valid name. %s", shown, rule);
         text_read(reading, map->items->pdata[i + 1], key->text, scope);
     }
     return map;
@@ -291,7 +291,7 @@ static void root_read(struct reading *reading, const struct tree_node *root)
 {
     struct broker_recipe *recipe = reading->recipe;
     if (tree_get(root, "start") == NULL && (tree_get(root, "queues") != NULL || tree_get(root, "faults") != NULL)) {
-        problem_add(&reading->problems, root->at, "this is a scenario, and no recipe: give it without --broker");
+        problem_add(&reading->problems, root->at, "this is a scenario, not a recipe: give it without --broker");
         return;
     }
     keys_check(reading, root);

@@ -107,7 +107,8 @@ static int audit_text(const struct import_file *file, struct audit_input input, 
     for (guint i = 0; i < all->len; i++) {
         const struct scenario *scenario = all->pdata[i];
         if (request->input.only == NULL || g_str_equal(request->input.only, i == 0 ? SCENARIO_BASE : scenario->variant))
-            return cli_simulates(scenario, "'audit' has only the simulator, because it needs hundreds of runs") &&
+            return cli_simulates(scenario,
+                                 "'audit' works only with the simulator, because it needs hundreds of runs") &&
                            cli_suits_real_broker(scenario)
                        ? audit_scenario(scenario, input, options)
                        : EXIT_USAGE;

@@ -93,7 +93,7 @@ static void policy_inspect(struct inspection *inspection, const struct tree_node
                         g_strdup("remove its keys 'ha-*', and use quorum queues"));
         else if (policy_key_is_refused(profile, key))
             mistake_add(inspection, MISTAKE_IGNORED, policy, name, key,
-                        g_strdup_printf("The policy '%s' has '%s', which is no key of a policy", name, key),
+                        g_strdup_printf("The policy '%s' has '%s', which is not a policy key", name, key),
                         g_str_has_prefix(key, "x-") && !policy_key_is_refused(profile, key + strlen("x-"))
                             ? g_strdup_printf("write '%s'", key + strlen("x-"))
                             : g_strdup("set it as an argument of the queue"));

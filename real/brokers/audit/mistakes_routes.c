@@ -241,7 +241,7 @@ static char *dead_end_reason(struct routes *routes, const char *host, const char
     *ret_remedy = g_strdup(wildcard != NULL ? "make it a topic exchange, or bind a queue with the key of the messages"
                                             : "bind a queue with this key, or set 'dead-letter-routing-key'");
     if (wildcard != NULL)
-        return g_strdup_printf("'%s' is no pattern in the direct exchange '%s'", wildcard, name);
+        return g_strdup_printf("'%s' is not a pattern in the direct exchange '%s'", wildcard, name);
     return g_strdup_printf("no binding of the exchange '%s' leads the key '%s' to a queue", name, key.text);
 }
 
@@ -322,8 +322,8 @@ static char *binding_fault(struct routes *routes, const struct tree_node *bindin
     g_autofree char *word = direct || g_str_equal(exchange->type, "topic") ? wildcard_find(key, !direct) : NULL;
     if (word != NULL && !g_hash_table_contains(routes->letter_keys, key)) {
         *ret_remedy = direct ? "make it a topic exchange, or bind each key" : "separate the wildcard with a dot";
-        return g_strdup_printf(direct ? "'%s' is no pattern in a direct exchange"
-                                      : "'%s' is no pattern, because a wildcard must be a whole word",
+        return g_strdup_printf(direct ? "'%s' is not a pattern in a direct exchange"
+                                      : "'%s' is not a pattern, because a wildcard must be a whole word",
                                word);
     }
     const struct tree_node *arguments = entry_member(binding, "arguments");
@@ -367,7 +367,7 @@ static void exchange_inspect(struct routes *routes, const struct tree_node *entr
                 g_strdup_printf("The exchange '%s' is not durable: it and its bindings can vanish when all nodes "
                                 "restart, and its queues then get no message",
                                 name),
-                g_strdup("declare it anew as durable"));
+                g_strdup("recreate it as durable"));
 }
 
 void routes_inspect(struct inspection *inspection)

@@ -128,9 +128,9 @@ static bool kafka_setting_write(struct sheets *sheets, const struct real_setting
     bool replicas = g_str_equal(real->name, "replication.factor");
     if (g_str_equal(real->name, "offsets.topic.replication.factor")) {
         script_add(sheets->script, STAGE_REPLICAS, "step replicas __consumer_offsets %s", real->value);
-        line_add(sheets, sheets->queues,
-                 g_strdup_printf("each broker: %s = %s, in case __consumer_offsets is created anew", real->name,
-                                 real->value));
+        line_add(
+            sheets, sheets->queues,
+            g_strdup_printf("each broker: %s = %s, in case __consumer_offsets is recreated", real->name, real->value));
         return true;
     }
     if ((real->flags & SETTING_OF_TOPIC) == 0)

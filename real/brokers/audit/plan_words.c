@@ -79,7 +79,7 @@ static void growth_add(GPtrArray *texts, const struct plan *plan, const struct s
                                          "process of its own)",
                                          brokers, brokers));
     else if (is_of_broker(after, "Kafka"))
-        text_take(texts, g_strdup_printf("%u brokers that are no controllers; the present controllers stay", brokers));
+        text_take(texts, g_strdup_printf("%u brokers that are not controllers; the current controllers stay", brokers));
     else
         text_take(texts,
                   g_strdup_printf(is_of_broker(after, "NATS") ? "a new cluster of %u servers" : "a cluster of %u nodes",
@@ -254,11 +254,11 @@ static void step_describe(struct plan_step *step, const struct plan *plan, const
         uint32_t queue = g_array_index(step->queues, uint32_t, i);
         bool anew = needs_declaration(plan, audit, step->remedy, queue), nats = is_of_broker(before, "NATS");
         text_add(texts, anew && !nats,
-                 "the queue must be emptied, deleted and declared anew, also by the clients that declare it");
+                 "the queue must be emptied, deleted and declared again, also by the clients that declare it");
         text_add(texts, anew && is_of_broker(before, "RabbitMQ"),
                  "its virtual host is closed to clients for some seconds");
         text_add(texts, nats && (anew || (replicates(step->remedy) && before->node_count == 1)),
-                 "the stream refuses publishes during its backup and restore, and forgets the Nats-Msg-Id of removed "
+                 "the stream rejects publishes during its backup and restore, and forgets the Nats-Msg-Id of removed "
                  "messages, such as the acknowledged ones of a work queue");
         if (replicates(step->remedy))
             side_effects_add(texts, &before->queues[queue], &after->queues[queue],

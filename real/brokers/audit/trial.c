@@ -112,7 +112,7 @@ static void run_read(struct audit_case *one, const struct experiment *experiment
     const struct scenario *scenario = experiment->scenario;
     if (properties_any(run_violated(experiment, run)))
         problem_offer(one, run->seed, OUTCOME_FAILED,
-                      g_strdup_printf("the promised property '%s' broke", run_broken_property(experiment, run)));
+                      g_strdup_printf("the %s guarantee was violated", run_broken_property(experiment, run)));
     if (run->failure != NULL) {
         problem_offer(one, run->seed, run->broken ? OUTCOME_BUG : OUTCOME_UNTESTED,
                       g_strdup_printf("the run stopped, so the table lacks it: %s", run->failure));

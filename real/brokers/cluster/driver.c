@@ -336,8 +336,8 @@ static bool run_count_witnessed(struct run *run)
     run_read(run, true);
     return !tally_is_doubtful(run->tally, cluster->shaken) ||
            live_doubt(cluster->log,
-                      "confirmed messages are missing, and it is unknown whether a fault or a rule of their queue "
-                      "removed them. Repeat the run without 'ttl', length limits and 'dead-letter'");
+                      "confirmed messages are missing, and it is unknown whether a fault or a queue policy removed "
+                      "them. Repeat the run without 'ttl', length limits and 'dead-letter'");
 }
 
 static bool run_count_rest(struct run *run)

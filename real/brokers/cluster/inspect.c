@@ -64,7 +64,7 @@ static bool refusal_note(const struct cluster *cluster, uint32_t node, bool has_
                    output_refuses_damage(output + MIN(cluster->members[node].output_from, bytes), has_ended);
     cluster->log->refuses_damage |= refuses;
     if (refuses)
-        live_doubt(cluster->log, "%s has refused its damaged files, and needs an operator. That is no bug",
+        live_doubt(cluster->log, "%s has refused its damaged files, and needs an operator. That is not a bug",
                    cluster->scenario->nodes[node].name);
     return refuses;
 }

@@ -96,7 +96,7 @@ void workload_command_ended(struct cluster *cluster, int wait_status)
         live_doubt(log, "the workload has no verdict, because SIGKILL has ended its command");
     else if (status != 0 && cluster->scenario->fault_count > 0 && !fault_has_struck(log)) /* mostly a mistake in it */
         live_fail(log,
-                  "the workload has ended before the first fault, with status %d: %s. Mend its command, or run a "
+                  "the workload has ended before the first fault, with status %d: %s. Fix its command, or run a "
                   "scenario without faults to get a finding",
                   status, line);
     else if (status != 0)

@@ -111,8 +111,8 @@ static const char *workload_obstacle(const struct live_plan *plan, enum workload
                    ? "the first queue must be alone on one node, or have 'replication: passive'"
                    : "the first queue must be in files, and alone on one node or 'replication: quorum'";
     if (!live_is_promised(plan->shape, plan->broker->unpromised, 0, PROPERTY_DURABILITY))
-        return "the first queue does not promise durability under these faults, so no model holds. A power loss needs "
-               "'fsync: each', and damage needs three replicas";
+        return "the first queue does not guarantee durability under these faults, so no model applies. A power loss "
+               "needs 'fsync: each', and damage needs three replicas";
     return NULL;
 }
 

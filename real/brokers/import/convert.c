@@ -74,7 +74,7 @@ static GPtrArray *documents_recognize(struct import *import, const struct import
         g_autofree char *shown = text_escaped(file->name, "");
         part.format = format_find(document, &part.brokers);
         if (part.is_refused) {
-            import_unread(import, document_place(document, 1), "%s is refused and left out (%s)", shown, refusal);
+            import_unread(import, document_place(document, 1), "%s is invalid and left out (%s)", shown, refusal);
         } else if (part.format == NULL && i == request->file_count) {
             part.format = &format_rabbitmq_conf;
             part.brokers = BROKER_RABBITMQ;

@@ -50,7 +50,7 @@ void definitions_text_join(struct import *import, const struct tree_node *text)
         definitions_join(import, document_root(document));
     } else {
         import_unread(import, text->at,
-                      "the definitions in this file are no valid JSON, and are not read: export them");
+                      "the definitions in this file are not valid JSON, and are not read: export them");
     }
     document_free(document);
 }

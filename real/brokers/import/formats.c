@@ -79,7 +79,7 @@ void format_refuse(const struct document *document, struct problems *problems)
     const struct refusal *refusal = refusal_find(document, damaged);
     g_autofree char *titles = titles_new();
     if (is_scenario(document))
-        problem_add(problems, first, "this is a scenario, and no file of a broker: give it alone to 'crashq audit'");
+        problem_add(problems, first, "this is a scenario, not a broker file: give it alone to 'crashq audit'");
     else if (refusal != NULL)
         problem_add(problems, first, "this is %s, which crashq does not read: %s", refusal->title, refusal->remedy);
     else if (damaged || (problems_any(&document->problems) && document->is_json))

@@ -84,7 +84,7 @@ static void replicas_put(const struct topic *topic)
     if (in_sync > replicas)
         notes_add(
             import->gaps, topic->given->at,
-            "'min.insync.replicas' exceeds the replicas and is lowered; older brokers refuse all writes with acks=all",
+            "'min.insync.replicas' exceeds the replicas and is lowered; older brokers reject all writes with acks=all",
             "topic", topic->name, NULL);
     if (replicas == 1)
         return;
@@ -259,7 +259,7 @@ static void offsets_put(struct import *import)
     else if (in_sync > replicas && import->version < VERSION(4, 0))
         import_unread(import, NOWHERE,
                       "'min.insync.replicas' exceeds the replicas of __consumer_offsets and is lowered; older brokers "
-                      "refuse all commits");
+                      "reject all commits");
     if (replicas != USUAL_REPLICAS)
         put_count(import->cluster, "offset-replicas", (guint64)replicas);
     if (in_sync > 1)

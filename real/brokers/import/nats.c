@@ -128,7 +128,7 @@ static void consumer_replicas_note(const struct stream *stream, const struct tre
         g_str_equal(text_at(stream->config, "retention", "limits"), "limits"))
         replicas = 1;
     if (stream->config->at.line > 0 && replicas > MAX(import_number(import, stream->config, "num_replicas", 1), 1))
-        notes_add(import->gaps, config->at, "NATS refuses more replicas than its stream has", "consumer", name, NULL);
+        notes_add(import->gaps, config->at, "NATS rejects more replicas than its stream has", "consumer", name, NULL);
     gint64 of_stream = import_number(import, stream->queue, "replicas", 1);
     if (replicas < 1 || replicas >= MAX(of_stream, REPLICAS_USUAL))
         return;
@@ -175,7 +175,7 @@ static void storage_put(const struct stream *stream)
     gint64 sync_ns = import_number(import, import->settings, "sync", -1);
     const struct tree_node *no_room = node_at(import->settings, in_memory ? "max_mem" : "max_file");
     if (no_room != NULL)
-        notes_add(import->gaps, no_room->at, "the limit of its storage is 0, so a server refuses it", "stream",
+        notes_add(import->gaps, no_room->at, "the limit of its storage is 0, so a server rejects it", "stream",
                   stream->name, NULL);
     if (in_memory)
         put_text(stream->queue, "durable", "false");
@@ -259,7 +259,7 @@ static void buckets_remove(struct import *import)
             bucket_keep(import, stream);
         } else if (is_bucket(stream)) {
             notes_add(import->gaps, stream->at,
-                      "buckets, object stores and the state of MQTT are no queues, and are left out", "stream",
+                      "buckets, object stores and MQTT state are not queues, and are left out", "stream",
                       text_at(stream, "name", ""), NULL);
             g_ptr_array_remove_index(streams->items, i--);
         }

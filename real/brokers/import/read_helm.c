@@ -93,7 +93,7 @@ static struct tree_node *plain_new(struct import *import, const struct tree_node
         depth += is_template && text_matches(*line, "\\{\\{-?\\s*(if|range|with)\\b");
         depth -= is_template && depth > 0 && text_matches(*line, "\\{\\{-?\\s*end\\b");
         if (is_template)
-            notes_add(import->gaps, text->at, "lines with a template of Helm are not read", "value", path, NULL);
+            notes_add(import->gaps, text->at, "lines with a Helm template are not read", "value", path, NULL);
         if (is_template || depth > 0)
             **line = '\0';
     }

@@ -161,7 +161,7 @@ static void describe_read(struct import *import, const struct document *document
         if (name->at.line > document->lines_before && !has_any(item_at(topics, i + 1), "complete"))
             notes_add(import->gaps, name->at, "the file lacks the line with its settings", "topic", name->text, NULL);
     if (listing.strays > 0)
-        import_unread(import, listing.stray, "lines that are no output of kafka-topics.sh are not read: %u",
+        import_unread(import, listing.stray, "lines that are not output from kafka-topics.sh are not read: %u",
                       listing.strays);
     if (g_hash_table_size(brokers) > NODES_MAX)
         import_nodes_put(import, g_hash_table_size(brokers), document_place(document, 1));

@@ -53,7 +53,7 @@ static void queue_read(struct import *import, const struct tree_node *resource)
             "queue", text_at(entry, "name", ""), NULL);
     if (replicated && !import_flag(import, resource, "spec.durable", true))
         problem_add(&import->problems, node_at(resource, "spec.durable")->at,
-                    "RabbitMQ refuses a quorum queue or a stream that is not durable: write 'durable: true'");
+                    "RabbitMQ rejects a quorum queue or a stream that is not durable: write 'durable: true'");
 }
 
 static void exchange_read(struct import *import, const struct tree_node *resource)

@@ -357,7 +357,7 @@ static void layers_note(struct import *import, const struct tree_node *layers, G
                       "its settings are left out; a file application-NAME.yml chooses a profile", "profile",
                       condition != NULL ? condition : profile, NULL);
         else if (other != NULL && !g_str_equal(other, file))
-            import_unread(import, layer->at, "the files of Spring are merged, as if they were of one application");
+            import_unread(import, layer->at, "the Spring files are merged, as if they belonged to one application");
         else
             g_hash_table_insert(files, (char *)profile, (char *)file);
     }
@@ -374,7 +374,7 @@ struct tree_node *spring_properties_new(struct import *import)
     for (guint i = 0; item_at(layers, i) != NULL; i++)
         has_documents |= condition_of(item_at(layers, i)) != NULL;
     if (named != NULL && *named->text != '\0' && !chosen && !has_documents)
-        import_unread(import, named->at, "a profile of Spring is active: add its file, application-NAME.yml");
+        import_unread(import, named->at, "a Spring profile is active: add its file, application-NAME.yml");
     layers_note(import, layers, active, chosen);
     tree_free(base);
     return merged_new(layers, active);

@@ -275,7 +275,7 @@ static void kafka_consumer_read(struct spring *spring)
     bool is_automatic = flag_of(spring, automatic, false);
     put_text(spring->consumer, "commit", is_automatic ? "auto" : "manual");
     if (is_automatic && (commits == MANUAL || commits == MANUAL_IMMEDIATE))
-        value_refuse(spring, automatic, "false, because Spring refuses it with a manual 'ack-mode'");
+        value_refuse(spring, automatic, "false, because Spring rejects it with a manual 'ack-mode'");
     else if (!is_automatic && commits != BATCH)
         notes_add(commits > MANUAL_IMMEDIATE ? spring->import->gaps : spring->import->notes, mode.at,
                   "the scenario commits after the records of each poll instead", "setting", mode.name, NULL);

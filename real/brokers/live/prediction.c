@@ -142,7 +142,7 @@ char *prediction_read(struct prediction *prediction, const struct scenario *scen
     if (!(runs >= 1 && runs <= (double)strlen(measurement)) || name == NULL || field_is(measured, "broker", "") ||
         field_is(measured, "version", "") || !machine_has_time(prediction, "latency") ||
         !machine_has_time(prediction, "fsync"))
-        return g_strdup("it is no measurement. Give the " MEASURED_FILE " of a result of 'crashq live'");
+        return g_strdup("it is not a measurement. Give the " MEASURED_FILE " of a result of 'crashq live'");
     if (!g_str_equal(name, scenario->name))
         return g_strdup_printf("it measures '%s', not '%s'. Give that scenario, and its variant with --only", name,
                                scenario->name);

@@ -144,7 +144,7 @@ static char *refusal_new(const char *output)
         g_regex_new("^" RULES_FILE ": (?:.*?rule \\d+, \".*?\": )?(.*)$", G_REGEX_MULTILINE | G_REGEX_RAW, 0, NULL);
     g_autoptr(GMatchInfo) match = NULL;
     g_autofree char *reason = g_regex_match(place, output, 0, &match) ? g_match_info_fetch(match, 1) : g_strdup(output);
-    return g_strdup_printf("promtool refuses it: %s", g_strstrip(reason));
+    return g_strdup_printf("promtool rejects it: %s", g_strstrip(reason));
 }
 
 /* Halves a range of rules until the refused ones are alone. */

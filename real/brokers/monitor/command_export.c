@@ -77,7 +77,8 @@ static int export_main(const void *parsed)
     else if (options->as != NULL && !g_str_equal(options->as, "openmetrics"))
         cli_say(stderr, "crashq: --as takes openmetrics, not '%s'\n", options->as);
     else if (file != NULL && figure_file_is_of_result(file))
-        cli_say(stderr, "crashq: the series would replace %s, a file of a result. Choose another name with -o\n", file);
+        cli_say(stderr, "crashq: the series would replace %s, which is part of a result. Choose another name with -o\n",
+                file);
     else
         status = result_export(options, file);
     return status;

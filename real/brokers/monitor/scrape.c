@@ -55,7 +55,7 @@ static void fetch_ended(struct evhttp_request *request, void *context)
         guint line;
         scrape->samples = exposition_read((const char *)evbuffer_pullup(body, -1), evbuffer_get_length(body), &line);
         if (scrape->samples == NULL)
-            scrape->problem = g_strdup_printf("answers with a text whose line %u is no metric", line);
+            scrape->problem = g_strdup_printf("sent a response whose line %u is not a metric", line);
     } else if (status != 0) {
         scrape->problem = g_strdup_printf("answers with HTTP status %d", status);
     }

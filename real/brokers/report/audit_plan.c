@@ -80,9 +80,10 @@ static void corrections_append(GString *text, const struct subject *subject)
     for (guint i = 0; i < field_count(subject->result, "plan.steps"); i++)
         corrected += mistake_of(subject, field_item(subject->result, "plan.steps", i)) != NULL;
     if (corrected > 0)
-        g_string_append_printf(text, " It corrects %u of %u mistake%s.", corrected, mistakes, plural_ending(mistakes));
+        g_string_append_printf(text, " It corrects %u of %u misconfiguration%s.", corrected, mistakes,
+                               plural_ending(mistakes));
     else if (mistakes > 0)
-        g_string_append(text, " The mistakes need your own decision.");
+        g_string_append(text, " You need to decide how to fix the misconfigurations.");
 }
 
 void audit_plan_answer_add(const struct subject *subject, const struct sheet *sheet)
@@ -112,7 +113,7 @@ void audit_plan_answer_add(const struct subject *subject, const struct sheet *sh
     if (left->len > 0)
         g_string_append_printf(text, " It leaves %s.", left->str);
     if (added->len > 0)
-        g_string_append_printf(text, " Its price is new or greater harm: %s.", added->str);
+        g_string_append_printf(text, " It adds or increases these risks: %s.", added->str);
     corrections_append(text, subject);
     report_add(subject->report, BLOCK_ANSWER, "%s", text->str);
 }
@@ -194,7 +195,8 @@ static void step_add(const struct subject *subject, const struct sheet *sheet, s
     g_autoptr(GString) text = g_string_new("gain   ");
     gain_append(text, sheet, field(step, "gain"));
     if (mistake_of(subject, step) != NULL)
-        g_string_append_printf(text, "%sit corrects the mistake above", field(step, "gain") != NULL ? "; " : "");
+        g_string_append_printf(text, "%sit corrects the misconfiguration above",
+                               field(step, "gain") != NULL ? "; " : "");
     lines_append(subject, text, "price", field(step, "price"));
     lines_append(subject, text, "change", field(step, "broker"));
     if (field(subject->result, "imported") == NULL)
@@ -238,10 +240,11 @@ static void files_tell(const struct subject *subject, struct json_object *plan)
     if (names->len > 0)
         g_string_append_printf(text, " Review %s in the folder 'plan' of the results.", files);
     if (definitions)
-        g_string_append(text, " These definitions have no users, permissions, shovels or upstreams: an import keeps "
-                              "those of a running broker, but do not start a new one from this file alone.");
+        g_string_append(text,
+                        " These definitions have no users, permissions, shovels or upstreams: importing them leaves "
+                        "these intact on a running broker, but do not start a new broker from this file alone.");
     if (corrections->len > 0)
-        g_string_append_printf(text, " They also lack settings that the broker refuses: %s.", removed);
+        g_string_append_printf(text, " They also lack settings that the broker rejects: %s.", removed);
     if (definitions && field_number(plan, "masked") > 0)
         g_string_append(text, " Replace each *** in them by your secret before you import them.");
     report_add(subject->report, BLOCK_TEXT, "%s", text->str);

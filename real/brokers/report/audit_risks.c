@@ -233,7 +233,7 @@ static void groups_tell(const struct subject *subject, const GArray *risks)
     g_array_set_clear_func(groups, group_clear);
     for (guint i = 0; i < risks->len; i++)
         groups_add(subject, groups, &g_array_index(risks, struct risk, i));
-    report_add(subject->report, BLOCK_SECTION, "Risks and remedies");
+    report_add(subject->report, BLOCK_SECTION, "Risks and fixes");
     report_add(subject->report, BLOCK_TEXT, "Risks, the worst first. Each fix was simulated on its own.");
     for (guint i = 0; i < groups->len; i++)
         group_add(subject, &g_array_index(groups, struct group, i), i == 0);

@@ -7,8 +7,8 @@
 const struct sheet_harm sheet_harms[SHEET_HARMS] = {
     {"lost", "lost", "lost", "lost", MEASURE_COUNT,
      "confirmed messages that are gone and were never processed; without confirms, all such messages"},
-    {"expired", "expired", "expired", "expired", MEASURE_COUNT, "messages that a rule of the queue removed for good"},
-    {"rejected", "rejected", "rejected", "rejected", MEASURE_COUNT, "publishes with a negative answer, or with none"},
+    {"expired", "expired", "expired", "expired", MEASURE_COUNT, "messages that a queue policy removed permanently"},
+    {"rejected", "rejected", "rejected", "rejected", MEASURE_COUNT, "publishes that were rejected or never answered"},
     {"publish_outage", "publish outage", "without publishing", "outage", MEASURE_SECONDS,
      "the longest time in which publishes failed or waited for a confirm"},
     {"delivery_outage", "delivery outage", "without delivery", "outage", MEASURE_SECONDS, "the same for deliveries"},

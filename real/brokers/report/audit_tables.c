@@ -104,7 +104,7 @@ static char *grid_caption(const struct subject *subject, const struct sheet *she
         g_string_append(text, field_count(result, "problems") > 0 ? ": some runs have a problem"
                                                                   : ": no queue lost messages");
     if (side == SIDE_NOW && mistakes > 0)
-        g_string_append_printf(text, ", and the files have %u mistake%s", mistakes, plural_ending(mistakes));
+        g_string_append_printf(text, ", and the files have %u misconfiguration%s", mistakes, plural_ending(mistakes));
     return g_string_free(text, FALSE);
 }
 
@@ -150,9 +150,9 @@ void audit_grids_add(const struct subject *subject, const struct sheet *sheet)
         grid_add(subject, sheet, SIDE_PLAN);
     g_autofree char *tolerated = value_words(MEASURE_SECONDS, field_number(subject->result, "tolerated_outage"));
     report_add(subject->report, BLOCK_NOTE,
-               "Each cell has the worst harm of a failure, in messages or seconds. Red: messages are gone. Yellow: "
-               "another risk, such as an outage above %s. Grey: the number only reflects the length of the failure, "
-               "or an assumption about consumers. Green: no risk was found.",
+               "Each cell shows a failure's worst impact, in messages or seconds. Red: messages are gone. Yellow: "
+               "another risk, such as an outage above %s. Grey: the number only reflects the length of the failure, or "
+               "an assumption about consumers. Green: no risk was found.",
                tolerated);
 }
 

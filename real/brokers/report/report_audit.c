@@ -153,8 +153,8 @@ static void mistakes_answers_add(const struct subject *subject)
         g_autofree char *more = g_strdup_printf(" (%u more of this kind)", end - first - 1);
         const char *place = field_text(mistake, "place"), *text = field_text(mistake, "text");
         struct page_block *block = leading(report_add(
-            subject->report, BLOCK_ANSWER, "Mistake%s%s%s: %s. To correct it, %s.", *place != '\0' ? " in " : "", place,
-            end - first > 1 ? more : "", text, field_text(mistake, "remedy")));
+            subject->report, BLOCK_ANSWER, "Misconfiguration%s%s%s: %s. To correct it, %s.",
+            *place != '\0' ? " in " : "", place, end - first > 1 ? more : "", text, field_text(mistake, "remedy")));
         block->severity = field_is(mistake, "kind", "dead_end") ? SEVERITY_LOST : SEVERITY_NONE;
     }
 }
@@ -164,8 +164,8 @@ static void mistakes_add(const struct subject *subject)
     struct json_object *mistake;
     if (field_count(subject->result, "mistakes") <= STATEMENTS_MAX)
         return;
-    report_add(subject->report, BLOCK_SECTION, "Mistakes in the files")->page_only = !subject->wishes.all;
-    struct page_table *table = report_table(subject->report, "Mistakes.", "k:place|t:mistake|t:remedy");
+    report_add(subject->report, BLOCK_SECTION, "Misconfigurations")->page_only = !subject->wishes.all;
+    struct page_table *table = report_table(subject->report, "Misconfigurations.", "k:place|t:problem|t:fix");
     for (guint i = 0; (mistake = field_item(subject->result, "mistakes", i)) != NULL; i++) {
         cell_add(table, field_text(mistake, "place"));
         cell_add(table, field_text(mistake, "text"));
@@ -208,8 +208,8 @@ static void uncounted_answer_add(const struct subject *subject, const struct she
     g_autofree char *tolerated = value_words(MEASURE_SECONDS, field_number(subject->result, "tolerated_outage"));
     report_harm(subject->report, outage ? SEVERITY_UNAVAILABLE : SEVERITY_NONE,
                 "Not counted as risks: outages up to %s%s%s.", tolerated,
-                found[SHEET_ONLY_NODE] ? "; outages that repeat the failure of the only node"
-                : found[SHEET_FAULT]   ? "; outages that repeat the length of an alarm or a power loss"
+                found[SHEET_ONLY_NODE] ? "; outages that only reflect the single node's downtime"
+                : found[SHEET_FAULT]   ? "; outages that only reflect the length of an alarm or a power loss"
                                        : "",
                 found[SHEET_ASSUMED] ? "; duplicates and hanging consumers, where crashq assumes their settings" : "");
 }

@@ -79,8 +79,8 @@ static void warnings_add(const struct subject *subject, struct json_object *live
     g_autofree char *late = value_words(MEASURE_SECONDS, field_number(live, "machine.late_max"));
     if (field_number(live, "machine.busy_runs") > 0)
         report_add(subject->report, BLOCK_ANSWER,
-                   "WARNING: the machine was too busy for exact times in %s of %s runs (processors up to %s busy, "
-                   "timers up to %s late).",
+                   "WARNING: the machine was too busy for exact times in %s of %s runs (CPUs up to %s busy, timers up "
+                   "to %s late).",
                    field_text(live, "machine.busy_runs"), field_text(live, "runs"), share, late);
     if (field_number(live, "seeds_stopped") > 0)
         report_add(subject->report, BLOCK_ANSWER, "WARNING: %s simulated seeds stopped early; 'crashq run' shows why.",

@@ -139,7 +139,7 @@ static void limit_note(void *context, const char *reason)
     struct live_log *log = context;
     if (log->limit[0] == '\0')
         g_strlcpy(log->limit, reason, sizeof log->limit);
-    live_doubt(log, "the run may not repeat: its clock fell back to the real pace, because %s", reason);
+    live_doubt(log, "the run may not be reproducible: its clock fell back to real time, because %s", reason);
 }
 
 /* The caller reads the events of the program while the run goes on. */

@@ -102,8 +102,8 @@ static void steps_append(GString *report, const struct world_shape *shape, const
         if (log->slowed_ns[node] != 0 && log->slowed_ns[node] <= until_ns)
             g_array_append_vals(
                 steps,
-                &(struct step){log->slowed_ns[node], g_strdup_printf("%s computes without a pause, so crashq slows it",
-                                                                     shape->actors[node].name)},
+                &(struct step){log->slowed_ns[node],
+                               g_strdup_printf("%s is CPU-bound, so crashq throttles it", shape->actors[node].name)},
                 1);
     g_array_sort(steps, steps_compare);
     guint first = steps->len - MIN(steps->len, STEPS_MAX);
@@ -226,18 +226,18 @@ void finding_report_add(const struct live_plan *plan, const struct live_outcome 
     if (found->violated && property == PROPERTY_STATE_MACHINE && live->of_command != NULL)
         g_string_printf(report, "# A command fails against %s %s\n\n", title, version); /* the mistake can be its own */
     else
-        g_string_printf(report, "# %s %s breaks the property %s\n\n", title, version, property_name(property));
-    g_string_append_printf(
-        report,
-        "crashq ran %u server%s in virtual time, with the seed %" G_GUINT64_FORMAT
-        ". `crashq replay` repeats the run of this folder,\nand `logs/` has the output of the nodes.\n",
-        shape->node_count, shape->node_count == 1 ? "" : "s", plan->seed);
+        g_string_printf(report, "# %s %s violates the %s guarantee\n\n", title, version, property_name(property));
+    g_string_append_printf(report,
+                           "crashq ran %u server%s in virtual time, with seed %" G_GUINT64_FORMAT
+                           ". `crashq replay` reproduces the run in this folder,\n"
+                           "and `logs/` contains the server logs.\n",
+                           shape->node_count, shape->node_count == 1 ? "" : "s", plan->seed);
     history->script = found->violated && live->of_command == NULL ? script_new(shape, log, history->strikes) : NULL;
     if (history->script != NULL)
         g_string_append(report,
                         "`python3 " REAL_SCRIPT_FILE " PATH/TO/nats-server` tries the same steps without crashq.\n");
     if (real_sha256(shape->scenario) != NULL)
-        g_string_append_printf(report, "The server binary has the SHA-256 hash %s.\n", real_sha256(shape->scenario));
+        g_string_append_printf(report, "The server binary's SHA-256 hash is %s.\n", real_sha256(shape->scenario));
     if (history->known != NULL)
         g_string_append_printf(report, "This matches the known defect `%s`.\n", history->known);
     block_append(report, "Expected and seen", outcome);

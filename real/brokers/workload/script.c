@@ -57,8 +57,9 @@ static void request_add(json_object *steps, const struct stream_operation *opera
     json_object_object_add(step, "size", json_object_new_int64(operation->size));
 }
 
-/* False: a step cannot be repeated. Earlier reads only ask for a summary, so they are left out. An earlier get stays,
- * because fetching a message can change the server's state. */
+/* False: a step cannot be repeated. An earlier get stays, because fetching a message can change the server's state.
+ * Earlier reads are left out. Most only ask for a summary, but a read after a known defect fetches every message, so
+ * the script can miss a finding that depends on such a read. */
 static bool steps_add(json_object *steps, const struct workload_history *history, const GArray *restarts)
 {
     guint next = 0;

@@ -35,16 +35,15 @@ static void virtual_time_add(const struct subject *subject, struct json_object *
     struct json_object *limit = NULL;
     for (guint i = 0; (limit = field_item(record, "limits", i)) != NULL; i++)
         report_statement(subject->report, STATEMENT_NOTE,
-                         "Note: the clock fell back to the real pace, because %s. Another run can differ.",
+                         "Note: the clock fell back to real time, because %s. Another run can differ.",
                          field_text(limit, ""));
     if (field_is(record, "second_run", "same"))
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "The failure is repeatable: a second run had the same fingerprint.");
     if (field_is(record, "second_run", "different"))
-        report_statement(
-            subject->report, STATEMENT_NOTE,
-            "Note: a second run had another fingerprint, so the failure may not repeat. Files of an earlier "
-            "run are the usual cause: keep them in $TMPDIR.");
+        report_statement(subject->report, STATEMENT_NOTE,
+                         "Note: a second run had a different fingerprint, so the failure may not be reproducible. "
+                         "Files of an earlier run are the usual cause: keep them in $TMPDIR.");
 }
 
 void program_notes_add(const struct subject *subject)

@@ -220,7 +220,7 @@ static void setting_answer(const struct subject *subject, struct json_object *te
         report_add(report, BLOCK_ANSWER, "crashq %s.", list);
     if (field_is(test, "older_profile", "true"))
         report_statement(report, STATEMENT_NOTE,
-                         "Note: RabbitMQ 4.2 refuses the frame_max of this client, so crashq simulated %s.",
+                         "Note: RabbitMQ 4.2 rejects this client's frame_max, so crashq simulated %s.",
                          field_text(test, "profile"));
     if (field_is(test, "bodies_unused", "true"))
         report_statement(report, STATEMENT_NOTE, "Note: --bodies had no effect, because no consumer lacked messages.");
@@ -259,7 +259,7 @@ static void setting_answer(const struct subject *subject, struct json_object *te
     struct json_object *limit;
     for (guint i = 0; (limit = field_item(test, "limits", i)) != NULL; i++)
         report_statement(report, STATEMENT_NOTE,
-                         "Note: the clock fell back to the real pace, because %s. Another test can differ.",
+                         "Note: the clock fell back to real time, because %s. Another test can differ.",
                          field_text(limit, ""));
 }
 
@@ -462,7 +462,7 @@ static void finding_add(const struct subject *subject, struct json_object *findi
         report_add(report, BLOCK_TEXT, "To accept it as known, add this to the section 'program': accept: [%s]",
                    names->str);
     faults_add(report, finding, fails);
-    struct page_table *table = report_table(report, "The story of this run:", "n:time|k:source|t:event");
+    struct page_table *table = report_table(report, "Trace of this run:", "n:time|k:source|t:event");
     for (guint i = 0; (item = field_item(finding, "story", i)) != NULL; i++) {
         cell_take(table, g_strdup_printf(MOMENT, field_number(item, "time")));
         cell_add(table, field_text(item, "source"));
@@ -475,8 +475,8 @@ static void finding_add(const struct subject *subject, struct json_object *findi
     report_add(report, BLOCK_TEXT, "%s %s, also after a change of the program, until a test replaces this folder:",
                field_is(finding, "second_run", "same") ? "A second run had the same fingerprint."
                : field_is(finding, "second_run", "different")
-                   ? "A second run had another fingerprint, so it may not repeat."
-               : field_count(finding, "limits") > 0 ? "The clock had the real pace, so it may not repeat."
+                   ? "A second run had a different fingerprint, so it may not be reproducible."
+               : field_count(finding, "limits") > 0 ? "It ran in real time, so it may not be reproducible."
                                                     : "The run is stored.",
                subject->wishes.directory != NULL ? "This command repeats it"
                                                  : "In the folder of the result, this command repeats it");

@@ -40,7 +40,7 @@ bool services_valid(const struct service_options *options, uint32_t nodes)
     else if (files->certificate == NULL && files->key != NULL)
         cli_say(stderr, "crashq: --tls-key needs its certificate: add --tls-cert FILE\n");
     else if (files->certificate != NULL && files->authority != NULL)
-        cli_say(stderr, "crashq: with --tls-cert, crashq generates no authority: remove --tls-ca-out\n");
+        cli_say(stderr, "crashq: with --tls-cert, crashq does not generate a CA: remove --tls-ca-out\n");
     else
         return true;
     return false;

@@ -54,7 +54,7 @@ static void limit_note(void *context, const char *reason)
     const struct virtual_run *run = context;
     g_ptr_array_add(served_of(run->scenario)->virtual_time.limits, g_strdup(reason));
     if (run->watcher == NULL)
-        cli_say(stderr, "crashq: the clock falls back to the real pace, because %s\n", reason);
+        cli_say(stderr, "crashq: the clock falls back to real time, because %s\n", reason);
 }
 
 /* What the scenario needs the tracer for, apart from the clock. NULL: nothing. */
@@ -94,14 +94,14 @@ static bool run_isolate(struct virtual_run *run, struct server_options *options)
     }
     if (run->isolation.refusal != 0 && run->watcher != NULL && !run->shares_network) {
         cli_say(stderr,
-                "crashq: this machine refuses namespaces (%s), so the command could reach a real broker. Add "
+                "crashq: this machine does not allow namespaces (%s), so the command could reach a real broker. Add "
                 "--share-network to accept this. " ISOLATION_REMEDY "\n",
                 g_strerror(run->isolation.refusal));
         return false;
     }
     if (run->isolation.refusal != 0 && run->watcher == NULL)
         cli_say(stderr,
-                "crashq: this machine refuses namespaces (%s), so the command can reach its whole "
+                "crashq: this machine does not allow namespaces (%s), so the command can reach its whole "
                 "network. " ISOLATION_REMEDY "\n",
                 g_strerror(run->isolation.refusal));
     record->keeps_writes = run->isolation.discards_writes && !run->isolation.own_files;

@@ -295,7 +295,7 @@ int campaign_run(struct rig *rig, int64_t budget_ns)
     } else if (learnt) {
         if (campaign.traits.is_real && !campaign.traits.halts && !rig->request->output.quiet)
             cli_say(stderr,
-                    "crashq: the clock has the real pace, because %s. The standard failures can take 20 minutes\n",
+                    "crashq: the test runs in real time, because %s. The standard failures can take 20 minutes\n",
                     field_text(field_item(campaign.traits.answer, "limits", 0), ""));
         campaign.standard = plans_standard(rig, &campaign.traits);
         plans_share(rig, &campaign.traits, campaign.standard);

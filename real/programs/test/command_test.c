@@ -42,7 +42,8 @@ static bool options_valid(const struct test_options *options)
     if (options->queues != NULL && !g_str_equal(options->queues, "classic") && !g_str_equal(options->queues, "quorum"))
         cli_say(stderr, "crashq: --queues takes classic or quorum, not '%s'\n", options->queues);
     else if (options->bodies != NULL && !g_file_test(options->bodies, G_FILE_TEST_IS_REGULAR))
-        cli_say(stderr, "crashq: --bodies takes a file with a body on each line, and %s is no file\n", options->bodies);
+        cli_say(stderr, "crashq: --bodies takes a file with a body on each line, and %s is not a file\n",
+                options->bodies);
     else if (options->shares_network && request->jobs > 1 && g_strcmp0(options->port, "0") != 0)
         cli_say(
             stderr,

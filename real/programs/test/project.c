@@ -140,8 +140,8 @@ static bool role_command_add(GStrvBuilder *words, const char *file, const struct
             "%s:%u:%u: the role '%s' needs a line for the shell with closed quotes, as in '%s: {command: ./worker}'\n",
             file, at.line, at.column, name->text, name->text);
     else if (path == NULL)
-        cli_say(stderr, "%s:%u:%u: cannot start '%s': it is no program on PATH or in this directory\n", file, at.line,
-                at.column, own[0]);
+        cli_say(stderr, "%s:%u:%u: cannot start '%s': there is no such program on PATH or in this directory\n", file,
+                at.line, at.column, own[0]);
     else
         for (char **word = own; *word != NULL; word++)
             g_strv_builder_add(words, *word);
@@ -158,7 +158,7 @@ static bool command_take(struct rig *rig, const struct tree_node *roles)
         return false;
     }
     if (rig->file != NULL && file_is_of_result(rig->file)) {
-        cli_say(stderr, "%s: crashq runs no command from the folder of a result. Give a command after '--'\n", file);
+        cli_say(stderr, "%s: crashq never runs a command from a result folder. Give a command after '--'\n", file);
         return false;
     }
     for (guint i = 0; i < roles->items->len; i += 2) {

@@ -15,14 +15,15 @@
 #define STEADY_NS (10 * NS_PER_S)  /* a steady program has worked so shortly before the end */
 #define LEARNT_TRANSFERS 20000U    /* a survey needs no more */
 #define LOG_BYTES_MAX (256U << 10)
-#define STARTS_EMPTY "A real broker starts empty: if it misses a stream, a topic or a queue, let the command create it."
+#define STARTS_EMPTY "A real broker starts empty: the command must create any stream, topic or queue that it needs."
 #define AFTER_IDLE                                                                                                     \
-    "crashq feeds no real broker. Start a sender as a second command, which sends for minutes: crashq test --broker "  \
+    "crashq does not publish to a real broker. Start a sender as a second command, which sends for minutes: crashq "   \
+    "test --broker "                                                                                                   \
     "NAME -- ./worker " COMMAND_SEPARATOR " ./sender"
 #define AFTER_NO_CONNECTION                                                                                            \
-    "Read its output in the story. It must connect to the usual port of its broker on localhost; it reaches no other " \
+    "Read its output in the trace. It must connect to the usual port of its broker on localhost; it reaches no other " \
     "host."
-#define AFTER_DEATH "This is a fault of the broker, and not of the program. The folder of this run has its log."
+#define AFTER_DEATH "The broker is at fault, not the program. Its log is in this run's folder."
 
 struct run {
     bool learns;
@@ -189,7 +190,7 @@ static GArray *problems_find(const struct run *run, const struct sights *sights,
         problems_add_too_busy(problems);
     else if (run->learns && is_idle && judgements_first(problems, OUTCOME_FAILED) == NULL)
         judgement_add(g_array_set_size(problems, 0), OUTCOME_UNTESTED, TEST_RUN_IDLE,
-                      g_strdup("the program connected and then stayed idle, so a fault would meet no message"))
+                      g_strdup("the program connected and then stayed idle, so a fault would not affect any message"))
             ->remedy = AFTER_IDLE;
     protocol_advise(sights->protocol, problems);
     return problems;

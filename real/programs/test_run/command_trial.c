@@ -12,7 +12,7 @@
 #include "sim/scenario/yaml_tree.h"
 
 #define AFTER_EXPECTATION "'crashq list measures' explains the measure."
-#define AFTER_BREACH "This is a bug of crashq, and not of the program. Please report it with the folder of this run."
+#define AFTER_BREACH "This is a bug in crashq, not in the program. Please report it with this run's folder."
 
 struct test_run_options {
     struct serve_options serve;
@@ -109,7 +109,7 @@ static GArray *problems_find(const struct test_run *test_run, const struct exper
                              &g_array_index(experiment->expectations, struct expectation_result, i));
     if (properties_any(run_violated(experiment, result))) {
         const char *property = run_broken_property(experiment, result);
-        g_autofree char *text = g_strdup_printf("the broker broke its promise %s", property);
+        g_autofree char *text = g_strdup_printf("the broker violated its %s guarantee", property);
         problems_add(list, OUTCOME_FAILED, property, text, AFTER_BREACH);
     }
     if (test_run->too_busy)

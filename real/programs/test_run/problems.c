@@ -5,7 +5,7 @@
 #include "real/programs/test_run/test_run.h"
 
 #define AFTER_NO_LOGIN                                                                                                 \
-    "Read its output in the story. It must connect to localhost:5672 or to $AMQP_URL; other hosts, and servers that "  \
+    "Read its output in the trace. It must connect to localhost:5672 or to $AMQP_URL; other hosts, and servers that "  \
     "the command does not start, need --share-network."
 
 void problems_add(GArray *problems, enum outcome_kind outcome, const char *key, const char *text, const char *remedy)

@@ -8,10 +8,10 @@
 #define NOT_DELIVERED_AGAIN "not delivered again"
 #define AWAITS_NO_ANSWER "awaits no answer"
 #define SUPERVISED " If a manager restarts your program, name it in program.roles."
-#define LIBRARY " If your client library promises this step, the fault is in the library."
+#define LIBRARY " If your client library claims to do this, the bug is in the library."
 #define REDELIVERY_TIMER " For a redelivery timer that is longer than this wait, raise program.patience."
 #define OUTBOX                                                                                                         \
-    "Accept work only after the answer of the broker. Or keep it on disk until that answer has come, and send the "    \
+    "Accept work only after the broker responds. Or keep it on disk until the response arrives, and send the "         \
     "rest after each start."
 #define AWAY_ONE "message arrived before its consumer was back at work, and was never done"
 #define AWAY_MANY "messages arrived before their consumer was back at work, and were never done"
@@ -20,8 +20,8 @@
 #define TAKEN_ONE "message was lost at the consumer after its connection had failed"
 #define TAKEN_MANY "messages were lost at the consumer after its connection had failed"
 #define PERMIT_LOSS "If the broker may lose them, use --set \"program.may-lose='*'\"."
-#define UNANSWERED_ONE "message was reported as sent without an answer of the broker, and the program lost it"
-#define UNANSWERED_MANY "messages were reported as sent without an answer of the broker, and the program lost them"
+#define UNANSWERED_ONE "message was reported as sent without a response from the broker, and the program lost it"
+#define UNANSWERED_MANY "messages were reported as sent without a response from the broker, and the program lost them"
 
 const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_UNCAUGHT] = {.remedy = "Catch this error, and repeat the step when the connection is back. Connect again "
@@ -34,9 +34,9 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_START_LIMIT] = {.remedy = "By default, systemd gives up after five starts within 10 s. Reconnect within the "
                                      "program, or pause before exiting."},
     [CAUSE_DIES_OF_OUTAGE] = {.remedy = "It gives up during the outage. Let it try without a limit." SUPERVISED},
-    [CAUSE_QUITS] = {.mistake = RECONNECT,
-                     "It takes the loss of its connection for the end of its work. Connect again in a "
-                     "loop, without a limit on the attempts."},
+    [CAUSE_QUITS] =
+        {.mistake = RECONNECT,
+         "It treats a lost connection as the end of its work. Reconnect in a loop, without a limit on the attempts."},
     [CAUSE_NEVER_DIALS] = {.mistake = RECONNECT,
                            "It does not connect again after it has lost its connection. Do so in a loop, "
                            "and then resume the work." LIBRARY},
@@ -168,8 +168,8 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_AWAY_OR_UNANSWERED] = {.mistake = AWAITS_NO_ANSWER,
                                   "The run does not show which role lost it. Publish in a mode that the broker "
                                   "acknowledges, and test again.",
-                                  "message had no answer of the broker, and was lost when its worker was gone",
-                                  "messages had no answer of the broker, and were lost when their worker was gone"},
+                                  "message got no response from the broker, and was lost when its worker was gone",
+                                  "messages got no response from the broker, and were lost when their worker was gone"},
     [CAUSE_IDS_BEGIN_AGAIN] = {.mistake = "ids begin again",
                                "Only the sender was restarted, and the broker answered it. Its new messages must not "
                                "count as duplicates: make their ids unique across starts.",
@@ -191,29 +191,28 @@ const struct cause_row cause_rows[CAUSES] = {
                               "job must return to a worker after a restart." REDELIVERY_TIMER,
                               KILLED_ONE,
                               KILLED_MANY},
-    [CAUSE_UNREPORTED] = {.remedy = "The kill can have come between the work and its line. Write 'done' for each job "
-                                    "that the worker skips as known, and test again.",
+    [CAUSE_UNREPORTED] = {.remedy = "The worker may have been killed after doing the job but before logging it. Write "
+                                    "'done' for each job that the worker skips as known, and test again.",
                           "job has no line 'once' after a restart",
                           "jobs have no line 'once' after a restart"},
-    [CAUSE_EARLY_COMMIT] =
-        {.mistake = NOT_DELIVERED_AGAIN,
-         "The worker went on behind this record, so it commits early. Store an offset only after the "
-         "work on its record.",
-         KILLED_ONE,
-         KILLED_MANY},
+    [CAUSE_EARLY_COMMIT] = {.mistake = NOT_DELIVERED_AGAIN,
+                            "The worker resumed after this record, so it commits too early. Store an offset only after "
+                            "processing its record.",
+                            KILLED_ONE,
+                            KILLED_MANY},
     [CAUSE_NOT_STORED] = {.mistake = "not stored",
                           "Ask the broker to keep them: replicated and durable storage, persistent messages, and an "
-                          "acknowledgement by all replicas. Check that the answer is no error.",
-                          "message had an answer of the broker, and was lost in the failure of a node",
-                          "messages had an answer of the broker, and were lost in the failure of a node"},
+                          "acknowledgement by all replicas. Check that the response is not an error.",
+                          "message got a response from the broker, and was lost in a node failure",
+                          "messages got a response from the broker, and were lost in a node failure"},
     [CAUSE_BROKER] = {.remedy = PERMIT_LOSS,
-                      "message had an answer of the broker, and was lost in the failure of a node",
-                      "messages had an answer of the broker, and were lost in the failure of a node"},
+                      "message got a response from the broker, and was lost in a node failure",
+                      "messages got a response from the broker, and were lost in a node failure"},
     [CAUSE_EITHER] =
         {.remedy =
-             "Write 'want' only after the answer of the broker, which shows that the message has arrived. " PERMIT_LOSS,
-         "message was lost in the failure of a node",
-         "messages were lost in the failure of a node"},
+             "Write 'want' only after the broker's response, which shows that the message has arrived. " PERMIT_LOSS,
+         "message was lost in a node failure",
+         "messages were lost in a node failure"},
     [CAUSE_DISCONNECTED] = {.remedy = "The broker closed a connection at that time, although no fault was active. Look "
                                       "in its log for the reason, such as a missed keepalive.",
                             "job was lost",
@@ -221,8 +220,8 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_DROPPED] =
         {.remedy = "No fault was active, so the program or the broker drops such messages. Write 'refused ID' for work "
                    "that the program declines.",
-         "piece of wanted work was never done",
-         "pieces of wanted work were never done"},
+         "requested job was never done",
+         "requested jobs were never done"},
 };
 
 /* Each row was read in the source of this version, and tests/real/programs/clients/findings runs it. */

@@ -61,11 +61,10 @@ static const struct symptom_row {
     [SYMPTOM_UNROUTABLE] = {"unroutable", "message reached no queue, and the broker dropped it silently",
                             "messages reached no queue, and the broker dropped them silently",
                             "With the flag 'mandatory', the broker returns such messages."},
-    [SYMPTOM_DISCARDED] =
-        {"discarded", "message was rejected without requeue, and is gone",
-         "messages were rejected without requeue, and are gone",
-         "Requeue a message after an error that can pass, or give the queue a dead-letter exchange. If "
-         "the message is invalid, write 'refused ID' to the ledger."},
+    [SYMPTOM_DISCARDED] = {"discarded", "message was rejected without requeue, and is gone",
+                           "messages were rejected without requeue, and are gone",
+                           "Requeue a message after a transient error, or give the queue a dead-letter exchange. If "
+                           "the message is invalid, write 'refused ID' to the ledger."},
     [SYMPTOM_CONSUMER_AWAY] = {"consumers_never_returned", "consumer was cut off and never returned",
                                "consumers were cut off and never returned", NULL},
     [SYMPTOM_CONNECTION_AWAY] = {"never_reconnected", "connection was lost and never replaced",
@@ -101,16 +100,15 @@ static const struct symptom_row {
     [SYMPTOM_CLOSED_CHANNEL] = {"closed_channel_writes", "command went to a channel in the wrong state",
                                 "commands went to channels in the wrong state",
                                 "A closed channel stays closed. Open a new one, and wait until it is open."},
-    [SYMPTOM_WANTED] = {"wanted_not_done", "piece of wanted work is neither done nor in a queue",
-                        "pieces of wanted work are neither done nor in a queue",
+    [SYMPTOM_WANTED] = {"wanted_not_done", "requested job is neither done nor in a queue",
+                        "requested jobs are neither done nor in a queue",
                         "Accept work only after its confirm, or store it and send it until it is confirmed."},
     [SYMPTOM_ACKNOWLEDGED] = {"acknowledged_not_done", "message was acknowledged, but its work was never done",
                               "messages were acknowledged, but their work was never done", NULL},
     [SYMPTOM_LATE] = {"late_jobs", "job waited longer than program.max-delay",
                       "jobs waited longer than program.max-delay", NULL},
     [SYMPTOM_DONE_TWICE] =
-        {"done_twice", "piece of work was promised once and done twice",
-         "pieces of work were promised once and done twice",
+        {"done_twice", "job marked 'once' was done twice", "jobs marked 'once' were done twice",
          "A redelivery or a retry of the sender repeats a message. The worker must store the id of each job "
          "together with its effect, and skip known ids."},
     [SYMPTOM_EXHAUSTED] =

@@ -22,7 +22,7 @@ static const struct key failures_keys[] = {
      .range = "kill|power-off|stop|pause"},
     {IN_FAILURES, "wipe", KEY_SHARE, FAULT_FIELD(wipe_ppm),
      .line = "kill, power-off: share of the failures that destroy the disk (0%)",
-     .not_drawn = "repeated wipes leave no promise to test"},
+     .not_drawn = "repeated wipes leave no guarantee to test"},
     {IN_FAILURES, "together", KEY_BOOL, FAULT_FIELD(together),
      .line = "true: all targets fail and return at once, as a rack or a zone does (false)",
      .not_drawn = "other faults hit several nodes at once"},

@@ -522,7 +522,7 @@ static void an_obstacle_fails_with_its_reason(void **state)
 {
     (void)state;
     g_autofree char *obstacle = supervisor_obstacle();
-    assert_true(g_str_has_prefix(obstacle, "this machine refuses ") || strstr(obstacle, "x86-64") != NULL);
+    assert_true(g_str_has_prefix(obstacle, "this machine does not allow ") || strstr(obstacle, "x86-64") != NULL);
     fail_msg("this test needs virtual time: %s", obstacle);
 }
 

@@ -67,7 +67,7 @@ static void mistakes_are_named_with_their_place(void **state)
                     "1:45: 'kind: learned' needs the late heartbeats of an open connection: remove 'action', and list "
                     "a second detector that closes\n");
     assert_problems(WITH("{kind: learned, mistake-rate: 2/s}"),
-                    "1:51: 'mistake-rate' allows more than one mistake in 10 heartbeats: lower it, or shorten "
+                    "1:51: 'mistake-rate' allows more than one false suspicion in 10 heartbeats: lower it, or shorten "
                     "'interval'\n");
 }
 

@@ -25,7 +25,7 @@ def call(method, path, body=None):
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as answer:
             return json.loads(answer.read() or "null")
     except urllib.error.HTTPError as error:
-        sys.exit(f"RabbitMQ refuses {method} {path}: {error.read().decode()}")
+        sys.exit(f"RabbitMQ rejects {method} {path}: {error.read().decode()}")
 
 
 def number(text):

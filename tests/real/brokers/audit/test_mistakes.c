@@ -51,7 +51,7 @@ static void a_pattern_is_a_dead_end_only_if_none_of_its_keys_arrives(G_GNUC_UNUS
 static void a_wildcard_is_no_pattern_in_a_direct_exchange(G_GNUC_UNUSED void **state)
 {
     assert_mistakes(ROUTES("fanout", "", "direct", "#", ""),
-                    "Dead letters of q reach no queue: '#' is no pattern in the direct exchange 'dlx'\n"
+                    "Dead letters of q reach no queue: '#' is not a pattern in the direct exchange 'dlx'\n"
                     "The binding from 'dlx' to 'dead' does not work: *\n");
     assert_mistakes(ROUTES("fanout", "", "direct", "#", ", 'x-dead-letter-routing-key': '#'"), "");
     assert_mistakes(ROUTES("topic", "order#", "fanout", "", ""), "* 'in' to 'q' * must be a whole word\n");

@@ -40,7 +40,7 @@ static void listeners_of_kafka_commit_after_each_poll(G_GNUC_UNUSED void **state
         {{KAFKA("listener: {ack-mode: MANUAL_IMMEDIATE}"), LOG}, .has = "commit: manual"},
         {{KAFKA("properties: {session.timeout.ms: 3000}")}, .problem = "application.yml:1: 'properties.session"},
         {{KAFKA("listener: {ack-mode: count-time}"), LOG}, .doubt = "commits after"},
-        {{KAFKA("listener: {ack-mode: manual}, consumer: {enable-auto-commit: true}")}, .problem = "Spring refuses"});
+        {{KAFKA("listener: {ack-mode: manual}, consumer: {enable-auto-commit: true}")}, .problem = "Spring rejects"});
 }
 
 static void clients_of_rabbitmq_have_no_confirms_unless_they_ask(G_GNUC_UNUSED void **state)

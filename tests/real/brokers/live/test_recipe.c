@@ -93,9 +93,9 @@ static void a_wrong_value_is_refused_in_its_line(G_GNUC_UNUSED void **state)
     assert_refused("version: v\nports: 1\nstart: [{a: b}]", 3, "in quotes");
     assert_refused("version: v\nports: 1\nstart: [nsqd, --verbose]", 3, "one text");
     assert_refused(SMALLEST "nodes: 17", 4, "1 to 16");
-    assert_refused(SMALLEST "nodes: [{data: x}]", 4, "'data' is no valid name");
+    assert_refused(SMALLEST "nodes: [{data: x}]", 4, "'data' is not a valid name");
     assert_refused(SMALLEST "environment: [A=1]", 4, "NAME: TEXT");
-    assert_refused(SMALLEST "environment: {A=B: 1}", 4, "no valid name");
+    assert_refused(SMALLEST "environment: {A=B: 1}", 4, "not a valid name");
 }
 
 static void an_unquoted_placeholder_is_named_as_the_cause_of_an_error_of_yaml(G_GNUC_UNUSED void **state)

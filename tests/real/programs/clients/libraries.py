@@ -105,7 +105,7 @@ def run(crashq: str, command: str, scenario: dict[str, Any], seed: int, *more: s
     words = [crashq, command, "case.yaml", f"--seed={seed}", "--json", "--force", "--out=result", *more]
     ended = subprocess.run(words, capture_output=True, text=True, check=False)
     if ended.returncode not in (0, 1, 3) or any(breach["violation"] for breach in json.loads(ended.stdout)["broken"]):
-        sys.exit(f"{' '.join(words)}: status {ended.returncode}, or a broken promise\n{scenario}\n{ended.stderr[-2000:]}")
+        sys.exit(f"{' '.join(words)}: status {ended.returncode}, or a violated guarantee\n{scenario}\n{ended.stderr[-2000:]}")
     return json.loads(ended.stdout), ended.stderr
 
 

@@ -94,7 +94,7 @@ def test_the_programs_of_the_manual_get_their_verdicts(program, status):
     told = crashq("report", "out/latest", "--as=text").stdout
     assert set(told.splitlines()) <= set(done.stdout.splitlines()) and told
     told = crashq("report", "out/latest", "--verbose").stdout
-    assert ("The story of message program.1/" in told) == (status == 1)
+    assert ("Trace of message program.1/" in told) == (status == 1)
     result = stored("out/latest")
     assert result["program"]["lost_without_confirms"] == result["messages"]["missing"]
     assert (result["messages"]["consumed"] == 250) == (status == 0)

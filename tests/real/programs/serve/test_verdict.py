@@ -59,7 +59,7 @@ def test_a_ledger_of_the_user_counts_from_its_end_and_stays(tmp_path):
     (tmp_path / "ledger").write_text("want old\n")
     script = 'cd /; echo "want new" >>"$CRASHQ_LEDGER"'
     done = crashq(tmp_path, "serve", "--port=0", "--", "sh", "-c", script, env=os.environ | {"CRASHQ_LEDGER": "ledger"})
-    assert done.returncode == 1 and "1 piece of wanted work is neither done nor in a queue (id 'new')" in done.stdout
+    assert done.returncode == 1 and "1 requested job is neither done nor in a queue (id 'new')" in done.stdout
     assert (tmp_path / "ledger").read_text() == "want old\nwant new\n"
     done = crashq(tmp_path, "serve", "--port=0", "--", "true", env=os.environ | {"CRASHQ_LEDGER": "/dev/null"})
     assert done.returncode == 4 and "to a regular file" in done.stderr

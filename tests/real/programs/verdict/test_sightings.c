@@ -209,7 +209,7 @@ static void the_connections_tell_why_a_worker_has_stopped(void **state)
         tale_ends((struct tale){.fault = CRASH, .worker = GIVES_UP, .has_no_ledger = bare}, OUTCOME_FAILED,
                   "3 attempts to connect in 0.3 s, only to n1");
         tale_ends((struct tale){.fault = CRASH, .worker = FORGETS, .has_no_ledger = bare}, OUTCOME_FAILED,
-                  "needs its subscriptions again. If your client library promises this step");
+                  "needs its subscriptions again. If your client library claims to do this");
         tale_ends((struct tale){.fault = CRASH, .worker = STAYS_DEAF, .has_no_ledger = bare}, OUTCOME_FAILED,
                   "Turn on heartbeats");
     }
@@ -234,7 +234,7 @@ static void a_want_without_an_answer_is_the_loss_of_the_sender(void **state)
     (void)state;
     tale_ends((struct tale){.fault = CRASH, .sends_blindly = true}, OUTCOME_FAILED, "Send each message again");
     tale_ends((struct tale){.fault = CRASH, .sends_blindly = true, .awaits_no_answer = true}, OUTCOME_FAILED,
-              "5 messages were reported as sent without an answer");
+              "5 messages were reported as sent without a response");
     tale_ends((struct tale){.fault = RESET, .sends_blindly = true, .awaits_no_answer = true}, OUTCOME_FAILED,
               "only filled a buffer");
 }
@@ -253,7 +253,7 @@ static void the_fault_tells_who_has_lost_an_answered_message(void **state)
     tale_ends((struct tale){.fault = CRASH, .lost = BACK_MS / GAP_MS + 1, .broker = "/mosquitto.yaml"}, OUTCOME_FAILED,
               "before its consumer was back at work");
     tale_ends((struct tale){.fault = CRASH, .lost = LAST, .broker = "/valkey.yaml", .may_lose = true}, OUTCOME_HELD,
-              "lost in the failure of a node");
+              "lost in a node failure");
     tale_ends((struct tale){.fault = RESET, .lost = 400}, OUTCOME_FAILED, "No fault was active");
 }
 
@@ -282,7 +282,7 @@ static void the_role_that_a_fault_spares_is_not_blamed(void **state)
     struct tale tale = {.fault = KILL, .lost = LAST, .reports_late = true, .broker = "kafka"};
     tale_ends(tale, OUTCOME_FAILED, "does not show which role");
     tale.only = WORKER;
-    tale_ends(tale, OUTCOME_FAILED, "role worker); crashq waited 114 s for a redelivery. The worker went on behind");
+    tale_ends(tale, OUTCOME_FAILED, "role worker); crashq waited 114 s for a redelivery. The worker resumed after");
     tale.only = SENDER;
     tale_ends(tale, OUTCOME_FAILED, "role sender). The message was only in its memory");
     tale = (struct tale){.fault = KILL, .lost = BACK_MS / GAP_MS + 1, .more_lost = LAST};
@@ -319,7 +319,7 @@ static void a_message_without_an_answer_blames_no_worker(void **state)
     struct tale tale = {.fault = KILL, .lost = LAST - 10, .awaits_no_answer = true, .broker = "kafka"};
     tale_ends(tale, OUTCOME_FAILED, "of the ledger). The run does not show which role");
     tale.only = WORKER;
-    tale_ends(tale, OUTCOME_FAILED, "commits early");
+    tale_ends(tale, OUTCOME_FAILED, "commits too early");
     tale.broker = "/mosquitto.yaml";
     tale_ends(tale, OUTCOME_FAILED, "of the ledger). The run does not show which role");
 }
@@ -347,7 +347,7 @@ static void an_idempotent_worker_needs_both_lines_and_has_no_duplicates(void **s
 {
     (void)state;
     struct tale tale = {.fault = KILL, .only = WORKER, .lost = LAST, .writes_once = true};
-    tale_ends(tale, OUTCOME_UNTESTED, "between the work and its line");
+    tale_ends(tale, OUTCOME_UNTESTED, "before logging it");
     tale.writes_both = true;
     tale_ends(tale, OUTCOME_FAILED, "lost with the worker");
     assert_int_equal(tale_score(tale).duplicated, 0);
@@ -373,7 +373,7 @@ static void a_worker_that_polls_has_returned(void **state)
     assert_int_equal(score.unfinished, (END_MS - 3 * 31000) / GAP_MS);
     assert_int_equal(score.lost, 0);
     tale.lost = LAST;
-    tale_ends(tale, OUTCOME_FAILED, "1 message had an answer");
+    tale_ends(tale, OUTCOME_FAILED, "1 message got a response");
 }
 
 static void work_must_not_stand_still_for_minutes_while_the_other_nodes_serve(void **state)
@@ -426,7 +426,7 @@ static void an_absence_begins_with_the_fault_and_not_when_the_program_notices_it
 static void work_that_is_promised_once_must_not_be_done_twice(void **state)
 {
     (void)state;
-    tale_ends((struct tale){.fault = KILL, .twice = LAST}, OUTCOME_FAILED, "promised once and done twice");
+    tale_ends((struct tale){.fault = KILL, .twice = LAST}, OUTCOME_FAILED, "marked 'once' was done twice");
     assert_int_equal(tale_score((struct tale){.fault = KILL, .twice = LAST}).duplicated, 1);
 }
 
