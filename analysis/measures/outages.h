@@ -154,6 +154,9 @@ void outages_redelivery_waited(const struct recorder *recorder, struct queue_tra
 /* `consumers` belongs to another queue only for a dead letter. */
 void processing_waited(const struct recorder *recorder, struct queue_traffic *traffic, const struct serving *consumers,
                        struct time_span wait);
+/* Call these two while `entry` still describes the previous delivery. */
+void processing_taken_back(const struct recorder *recorder, struct ledger_entry *entry);
+void processing_delivered(const struct recorder *recorder, struct ledger_entry *entry, int64_t now_ns);
 /* `entry` is NULL if the message was processed before. */
 void processing_finished(const struct recorder *recorder, struct producer_record *consumer,
                          const struct ledger_entry *entry, int64_t now_ns);

@@ -213,6 +213,7 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return;
     if ((entry->flags & LEDGER_DELIVERED) != 0)
         delays_redelivered(recorder, producer, seen->message.sequence, entry, now_ns);
+    processing_delivered(recorder, entry, now_ns);
     stuck_release(recorder, traffic, entry, &seen->message, now_ns);
     entry->consumer = seen->kind == OBSERVE_DELIVERED ? (uint16_t)seen->actor : 0;
     entry->delivered_ns = seen->kind == OBSERVE_DELIVERED ? now_ns : NS_NEVER;
@@ -312,6 +313,7 @@ static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const
     if (entry == NULL)
         return;
     int64_t orphaned_ns = delays_orphaned_ns(recorder, entry);
+    processing_taken_back(recorder, entry);
     stuck_release(recorder, producer->traffic, entry, &seen->message, now_ns);
     entry->delivered_ns = orphaned_ns;
 }
@@ -427,8 +429,12 @@ static void recorder_acked(struct recorder *recorder, int64_t now_ns, const stru
 {
     if (seen->position != ACKED_BEFORE_WORK)
         outages_consumer(recorder, now_ns, seen);
-    if ((seen->flags & FRAME_NEGATIVE) != 0)
-        letter_rejected(recorder, now_ns, seen);
+    if ((seen->flags & FRAME_NEGATIVE) == 0)
+        return;
+    struct ledger_entry *rejected = holdings_entry(recorder, &seen->message);
+    if (rejected != NULL)
+        rejected->buffered_ns = NS_NEVER; /* it had its turn, so a retry is a new wait */
+    letter_rejected(recorder, now_ns, seen);
 }
 
 /* A message that waits for another worker's claim is delayed, but it is not part of a backlog. */
@@ -436,7 +442,7 @@ static void recorder_rare(struct recorder *recorder, int64_t now_ns, const struc
 {
     struct ledger_entry *deferred = seen->kind == OBSERVE_DEFERRED ? holdings_entry(recorder, &seen->message) : NULL;
     if (deferred != NULL && deferred->consumer == seen->actor)
-        deferred->delivered_ns = now_ns;
+        deferred->delivered_ns = deferred->buffered_ns = now_ns;
     if (seen->kind >= OBSERVE_DAMAGED)
         disks_observed(recorder, now_ns, seen);
     else if (seen->kind >= OBSERVE_ACTIVATED && !observation_is_of_task(seen))
