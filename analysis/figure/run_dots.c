@@ -33,6 +33,12 @@ static double dot_offset(guint index)
     return 2 * fmod(0.5 + 0.618034 * index, 1) - 1;
 }
 
+/* A stored latency covers only the messages that arrived, so it can be far below the run's lower bound. */
+static double within_bounds(double value, struct value_range range)
+{
+    return CLAMP(value, range_low(value, range), range_high(value, range));
+}
+
 static void dots_write(struct run_dots *dots, const char *position, GArray *runs, const struct result_variant *variant,
                        struct axis *axis)
 {
@@ -44,8 +50,9 @@ static void dots_write(struct run_dots *dots, const char *position, GArray *runs
         struct dot dot = g_array_index(runs, struct dot, (guint64)i * (runs->len - 1) / (count - 1));
         double offset = dot_offset(i);
         if (dots->across != NULL) {
-            offset = run_measure(variant, dots->across, dot.seed);
-            dot.censored |= result_range(variant, dots->across, dot.seed).censored != 0;
+            struct value_range range = result_range(variant, dots->across, dot.seed);
+            offset = within_bounds(run_measure(variant, dots->across, dot.seed), range);
+            dot.censored |= range.censored != 0;
             axis_widen(dots->across_axis, offset);
         }
         axis_widen(axis, dot.value);
@@ -65,7 +72,8 @@ void run_dots_add(struct run_dots *dots, const char *position, const struct resu
     g_autoptr(GArray) runs = g_array_new(FALSE, FALSE, sizeof(struct dot));
     for (guint i = 0; stored != NULL && i < stored->len; i++) {
         struct run_value run = g_array_index(stored, struct run_value, i);
-        struct dot dot = {run.value, run.seed, result_range(variant, path, run.seed).censored != 0};
+        struct value_range range = result_range(variant, path, run.seed);
+        struct dot dot = {within_bounds(run.value, range), run.seed, range.censored != 0};
         g_array_append_val(runs, dot);
     }
     dots_write(dots, position, runs, variant, axis);
