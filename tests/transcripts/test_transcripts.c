@@ -13,7 +13,7 @@
  *   state            writes the role of each node, and the messages that it has
  *
  * The indented lines below a command are its transcript. The test fails if they differ from the actual ones, or if the
- * oracle finds a violated guarantee. Usage: test_transcripts [--update] [FILE...]; --update rewrites the transcripts. */
+ * oracle finds a broken promise. Usage: test_transcripts [--update] [FILE...]; --update rewrites the transcripts. */
 #include <glib/gstdio.h>
 #include <glob.h>
 #include <setjmp.h>

@@ -349,11 +349,11 @@ static void *series_perform(void *context, const struct task *task)
     struct series *series = context;
     struct experiment *experiment = task_experiment(series, task);
     bool compact = !task_needs_details(series, task);
-    struct run_detail detail = {
-        .names = compact ? g_atomic_pointer_get(&experiment->names) : NULL,
-        .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX && experiment->scenario->varied_count == 0,
-        .underway = series->underway,
-        .beginning = series->single && !compact && experiment->scenario->fault_count > 0};
+    struct run_detail detail = {.names = compact ? g_atomic_pointer_get(&experiment->names) : NULL,
+                                .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX &&
+                                             experiment->scenario->varied_count == 0,
+                                .underway = series->underway,
+                                .beginning = series->single && !compact && experiment->scenario->fault_count > 0};
     bool may_cut = series->single || scenario_is_real(experiment->scenario);
     struct run_result *result =
         run_within(experiment->shape, task->seed, may_cut, G_MAXUINT64, detail, &series->cut_ns);
@@ -502,8 +502,7 @@ static void run_restore(const struct experiment *experiment, guint64 seed)
     run_result_free(*result);
     *result = run_one(experiment->shape, seed, FALSE, &cut_ns);
     if (!digest_equal(before, (*result)->totals.fingerprint))
-        cli_say(stderr, "crashq: warning: seed %" G_GUINT64_FORMAT " produced different events when it was rerun\n",
-                seed);
+        cli_say(stderr, "crashq: warning: seed %" G_GUINT64_FORMAT " had different events when rerun\n", seed);
     (*result)->latencies = latencies;
 }
 
