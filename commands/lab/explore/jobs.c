@@ -29,7 +29,8 @@ struct job {
     const struct page_task *task;
     char *folder;
     pid_t worker;
-    struct event *output, *deadline;
+    struct event *output, *tick;
+    int elapsed_s;
     bool late;
 };
 
@@ -83,7 +84,7 @@ static void job_end(struct job *job)
     evhttp_send_reply_end(job->request); /* also frees a request that has lost its connection */
     int output = event_get_fd(job->output);
     event_free(job->output);
-    event_free(job->deadline);
+    event_free(job->tick);
     close(output);
     result_remove_tree(job->folder);
     g_ptr_array_remove(job->jobs, job);
@@ -106,11 +107,21 @@ static void job_read(evutil_socket_t output, G_GNUC_UNUSED short kinds, void *co
     evbuffer_free(chunk);
 }
 
-static void job_expire(G_GNUC_UNUSED evutil_socket_t none, G_GNUC_UNUSED short kinds, void *context)
+/* Does not reap the worker, so its process group's id cannot be reused yet. */
+static bool worker_has_exited(pid_t worker)
+{
+    siginfo_t status = {0};
+    return waitid(P_PID, (id_t)worker, &status, WEXITED | WNOHANG | WNOWAIT) == 0 && status.si_pid == worker;
+}
+
+/* A child can outlive a crashed worker and keep the pipe open: always outside Linux, and on Linux if the worker died
+ * before the child called system_end_with_parent(). */
+static void job_tick(G_GNUC_UNUSED evutil_socket_t none, G_GNUC_UNUSED short kinds, void *context)
 {
     struct job *job = context;
-    job->late = true;
-    kill(-job->worker, SIGKILL);
+    job->late = ++job->elapsed_s >= job->task->patience_s;
+    if (job->late || worker_has_exited(job->worker))
+        kill(-job->worker, SIGKILL);
 }
 
 static void job_cancel(G_GNUC_UNUSED struct evhttp_connection *connection, void *context)
@@ -123,9 +134,9 @@ static void job_watch(struct job *job, int output)
     struct evhttp_connection *connection = evhttp_request_get_connection(job->request);
     struct event_base *base = evhttp_connection_get_base(connection);
     job->output = event_new(base, output, EV_READ | EV_PERSIST, job_read, job);
-    job->deadline = evtimer_new(base, job_expire, job);
+    job->tick = event_new(base, -1, EV_PERSIST, job_tick, job);
     event_add(job->output, NULL);
-    evtimer_add(job->deadline, &(struct timeval){.tv_sec = job->task->patience_s});
+    event_add(job->tick, &(struct timeval){.tv_sec = 1});
     evhttp_add_header(evhttp_request_get_output_headers(job->request), "Content-Type", "application/x-ndjson");
     evhttp_send_reply_start(job->request, HTTP_OK, "OK");
     evhttp_connection_set_closecb(connection, job_cancel, job);
