@@ -267,6 +267,16 @@ static int listener_new(uint16_t port)
     return -1;
 }
 
+/* With TCP timestamps, real time affects how fast a receive window grows, and so how many bytes each recv() returns.
+ * Without them, a connection in TIME_WAIT would block its pair of ports for a real minute, so that state is skipped. */
+static bool tcp_configure(void)
+{
+    return isolation_write("/proc/sys/net/ipv4/tcp_wmem", PROGRAM_SEND_BYTES) &&
+           isolation_write("/proc/sys/net/ipv4/tcp_rmem", PROGRAM_RECEIVE_BYTES) &&
+           isolation_write("/proc/sys/net/ipv4/tcp_timestamps", "0") &&
+           isolation_write("/proc/sys/net/ipv4/tcp_max_tw_buckets", "0");
+}
+
 /* Without the first route, the kernel would delay ACKs in real time. A kernel without IPv6 refuses the second one. */
 bool links_need(struct tree *tree)
 {
@@ -278,8 +288,7 @@ bool links_need(struct tree *tree)
     if (!prefix_route(AF_INET, &(uint32_t){htonl(host_address(0) & IN_CLASSC_NET)}, SUBNET_BITS))
         return false;
     prefix_route(AF_INET6, &six, SIX_PREFIX_BITS);
-    if (!isolation_write("/proc/sys/net/ipv4/tcp_wmem", PROGRAM_SEND_BYTES) ||
-        !isolation_write("/proc/sys/net/ipv4/tcp_rmem", PROGRAM_RECEIVE_BYTES))
+    if (!tcp_configure())
         return false;
     struct links *links = tree->links = g_new0(struct links, 1);
     links->wires = g_ptr_array_new();

@@ -125,6 +125,22 @@ static void each_host_has_its_own_ports_and_its_own_localhost(void)
     FAILS(dial(SERVER, socket(AF_INET, SOCK_STREAM, 0), host_address(CLIENT)), ECONNREFUSED);
 }
 
+static void a_client_can_reconnect_from_the_same_port(void)
+{
+    int listener = listener_at(SERVER, INADDR_ANY);
+    struct sockaddr_in source = address_of(INADDR_ANY, PORT);
+    for (int i = 0; i < 4; i++) {
+        host_enter(CLIENT);
+        int ends[2] = {socket(AF_INET, SOCK_STREAM, 0)};
+        MUST(bind(ends[CLIENT], (struct sockaddr *)&source, sizeof source) == 0);
+        MUST(dial(CLIENT, ends[CLIENT], host_address(SERVER)) == 0);
+        ends[SERVER] = accept(listener, NULL, NULL);
+        int first = ends[i % 2], second = ends[1 - i % 2];
+        MUST(close(first) == 0 && get(second) == 0 && close(second) == 0 && sleep(1) == 0);
+        TOOK(1);
+    }
+}
+
 static bool has_address(int (*ask)(int, struct sockaddr *, socklen_t *), int socket, uint32_t host, uint16_t port)
 {
     struct sockaddr_in got = {0}, expected = address_of(host_address(host), port);
@@ -227,6 +243,32 @@ static void a_long_write_arrives_whole_on_each_kind_of_link(void)
     TOOK_BETWEEN(0.7, 0.9);
     stream_passes(100000, 0);
     stream_passes(200000, 5 * NS_PER_MS);
+}
+
+enum { BLOCKING_BYTES = 200000 };
+
+static void *zeros_write(void *socket)
+{
+    static const char zeros[BLOCKING_BYTES];
+    MUST(write(*(int *)socket, zeros, sizeof zeros) == sizeof zeros && close(*(int *)socket) == 0);
+    return NULL;
+}
+
+/* The kernel's window grows at the start of a connection, so that is where its timing could show. The last sleep is a
+ * digest of all read sizes. */
+static void blocked_writes_arrive_in_the_same_pieces_in_every_run(void)
+{
+    uint32_t digest = 0;
+    for (int64_t i = 0; i < 300; i++) {
+        link_set(0, 0);
+        struct pair pair = pair_open();
+        link_set(i % 5 * 50000, i % 3 * NS_PER_MS);
+        pthread_t writer = thread_start(zeros_write, &pair.client);
+        for (ssize_t count; (count = read(pair.server, bytes, sizeof bytes)) > 0;)
+            digest = 31 * digest + (uint32_t)count;
+        MUST(pthread_join(writer, NULL) == 0 && close(pair.server) == 0);
+    }
+    MUST(usleep(digest % 1000000) == 0);
 }
 
 static void each_lost_request_waits_for_a_retransmission(void)
@@ -598,9 +640,11 @@ struct driver {
 static const struct driver drivers[] = {
     DRIVER(each_host_has_its_own_ports_and_its_own_localhost),
     DRIVER(both_ends_see_the_addresses_of_their_hosts),
+    DRIVER(a_client_can_reconnect_from_the_same_port),
     DRIVER(sockets_of_ipv6_belong_to_their_host_too),
     DRIVER(a_delay_holds_the_handshake_the_bytes_and_the_fin),
     DRIVER(a_long_write_arrives_whole_on_each_kind_of_link),
+    DRIVER(blocked_writes_arrive_in_the_same_pieces_in_every_run),
     DRIVER(each_lost_request_waits_for_a_retransmission),
     DRIVER(bytes_cross_a_healed_link_at_the_next_retransmission),
     DRIVER(a_cut_in_one_direction_soon_stops_the_other_one),
