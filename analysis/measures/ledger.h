@@ -38,6 +38,7 @@ struct ledger_entry {
     int64_t delivered_ns;      /* to `consumer`; before a delivery, the last crash of a node that had it, or 0; after
                                 * the queue has taken it back, delays_orphaned_ns() */
     int64_t buffered_ns;       /* once delivered: since when it has waited in consumers' buffers, or NS_NEVER */
+    uint32_t turn;             /* its position among the deliveries to `consumer` */
     uint16_t consumer;         /* the actor that has it and has not processed it; 0: none */
     uint16_t flags;            /* enum ledger_flag; 0: no such message */
     uint16_t held_by;          /* bit per node that has it in its queue or on its surviving disk */

@@ -154,12 +154,6 @@ void outages_redelivery_waited(const struct recorder *recorder, struct queue_tra
 /* `consumers` belongs to another queue only for a dead letter. */
 void processing_waited(const struct recorder *recorder, struct queue_traffic *traffic, const struct serving *consumers,
                        struct time_span wait);
-/* Call these two while `entry` still describes the previous delivery. */
-void processing_taken_back(const struct recorder *recorder, struct ledger_entry *entry);
-void processing_delivered(const struct recorder *recorder, struct ledger_entry *entry, int64_t now_ns);
-/* `entry` is NULL if the message was processed before. */
-void processing_finished(const struct recorder *recorder, struct producer_record *consumer,
-                         const struct ledger_entry *entry, int64_t now_ns);
 /* A rule has removed a message that waited for its delivery since then; NS_NEVER: it did not wait. */
 void processing_removed(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
                         int64_t now_ns);
@@ -182,6 +176,8 @@ void delays_sent_late(const struct recorder *recorder, const struct producer_rec
                       int64_t due_ns, int64_t now_ns);
 /* The consumer has crashed, or has given up what it had received. */
 void delays_consumer_dropped(struct producer_record *consumer, int64_t now_ns);
+/* The first such event after a time; NULL: none. */
+const struct consumer_drop *delays_drop_after(const struct producer_record *consumer, int64_t since_ns);
 /* When the consumer of a delivered message lost it; NS_NEVER: it did not. */
 int64_t delays_orphaned_ns(const struct recorder *recorder, const struct ledger_entry *entry);
 /* The message is delivered, or the run ends. It may have been delivered before. */
@@ -189,5 +185,13 @@ void delays_redelivered(const struct recorder *recorder, const struct producer_r
                         const struct ledger_entry *entry, int64_t now_ns);
 /* When all waits have ended: completes the outages of each queue, and counts its delays. */
 void delays_settle(const struct recorder *recorder);
+
+/* ---- buffer_waits.c ---- */
+
+/* Call these two while `entry` still describes the previous delivery. */
+void buffer_delivered(const struct recorder *recorder, uint32_t actor, struct ledger_entry *entry, int64_t now_ns);
+void buffer_taken_back(const struct recorder *recorder, struct ledger_entry *entry, int64_t now_ns);
+/* A consumer has processed, rejected or deferred a message. `entry` is NULL if it has left the ledger. */
+void buffer_turn_ended(const struct recorder *recorder, uint32_t actor, struct ledger_entry *entry, int64_t now_ns);
 
 #endif

@@ -19,62 +19,6 @@ void processing_waited(const struct recorder *recorder, struct queue_traffic *tr
     processing->last_ns = MAX(processing->last_ns, wait.end_ns);
 }
 
-/* stuck.c measures the waits that a fault of the consumer has caused. */
-static bool hindered_since(const struct producer_record *consumer, int64_t since_ns)
-{
-    return consumer->hindrances > 0 || consumer->relieved_ns > since_ns;
-}
-
-static bool buffer_wait_is_late(const struct recorder *recorder, const struct producer_record *consumer,
-                                struct time_span wait)
-{
-    return wait.end_ns - wait.start_ns > recorder->scenario->deadline_ns && consumer->consumes != NULL &&
-           wait_is_late(consumer->traffic, wait);
-}
-
-/* A redelivery must not restart a message's wait, or a short consumer timeout would hide any backlog. But a consumer
- * that lost its connection may have been working on the message, so its wait continues only if it was already late. */
-void processing_taken_back(const struct recorder *recorder, struct ledger_entry *entry)
-{
-    uint32_t client = entry->consumer - recorder->nodes;
-    if (client >= recorder->clients)
-        return;
-    const struct producer_record *holder = &recorder->producers[client];
-    bool disconnected = delays_orphaned_ns(recorder, entry) != NS_NEVER;
-    bool late = buffer_wait_is_late(recorder, holder, (struct time_span){entry->buffered_ns, holder->finished_ns});
-    if (hindered_since(holder, entry->delivered_ns) || (disconnected && !late))
-        entry->buffered_ns = NS_NEVER;
-}
-
-/* A long wait for the redelivery itself is a delay (delays.c), and does not extend the wait in buffers. */
-void processing_delivered(const struct recorder *recorder, struct ledger_entry *entry, int64_t now_ns)
-{
-    bool unprocessed =
-        (entry->flags & (LEDGER_DELIVERED | LEDGER_COMPLETED | LEDGER_DEAD_LETTERED)) == LEDGER_DELIVERED;
-    if (unprocessed && now_ns - delays_orphaned_ns(recorder, entry) <= recorder->scenario->deadline_ns) {
-        processing_taken_back(recorder, entry);
-        entry->buffered_ns = MIN(entry->buffered_ns, now_ns);
-    } else {
-        entry->buffered_ns = now_ns;
-    }
-}
-
-/* A consumer works in order, so it took this message up when it had finished the one before. */
-void processing_finished(const struct recorder *recorder, struct producer_record *consumer,
-                         const struct ledger_entry *entry, int64_t now_ns)
-{
-    int64_t began_ns = consumer->finished_ns;
-    consumer->finished_ns = now_ns;
-    if (entry == NULL || (entry->flags & LEDGER_DELIVERED) == 0)
-        return;
-    struct time_span wait = {entry->buffered_ns, began_ns};
-    if (!buffer_wait_is_late(recorder, consumer, wait) || hindered_since(consumer, wait.start_ns))
-        return;
-    bool is_holder = entry->consumer == recorder->nodes + (consumer - recorder->producers);
-    if (is_holder || (entry->flags & LEDGER_COMPLETED) == 0)
-        processing_waited(recorder, consumer->traffic, &consumer->traffic->serving, wait);
-}
-
 /* A TTL or a length limit cuts each wait short. So the messages that it removes while no consumer works form one. */
 void processing_removed(const struct recorder *recorder, struct queue_traffic *traffic, int64_t since_ns,
                         int64_t now_ns)

@@ -213,7 +213,7 @@ static void recorder_delivered(struct recorder *recorder, int64_t now_ns, const 
         return;
     if ((entry->flags & LEDGER_DELIVERED) != 0)
         delays_redelivered(recorder, producer, seen->message.sequence, entry, now_ns);
-    processing_delivered(recorder, entry, now_ns);
+    buffer_delivered(recorder, seen->actor, entry, now_ns);
     stuck_release(recorder, traffic, entry, &seen->message, now_ns);
     entry->consumer = seen->kind == OBSERVE_DELIVERED ? (uint16_t)seen->actor : 0;
     entry->delivered_ns = seen->kind == OBSERVE_DELIVERED ? now_ns : NS_NEVER;
@@ -267,7 +267,8 @@ static void recorder_completed(struct recorder *recorder, int64_t now_ns, const 
     if (seen->actor >= recorder->nodes && seen->actor < recorder->nodes + recorder->clients) {
         struct producer_record *consumer = &recorder->producers[seen->actor - recorder->nodes];
         recorder->completed_by[seen->actor - recorder->nodes]++;
-        processing_finished(recorder, consumer, entry, now_ns);
+        buffer_turn_ended(recorder, seen->actor, entry, now_ns);
+        consumer->finished_ns = now_ns;
         consumer->finished_due_ns = entry != NULL ? entry->intended_ns : NS_NEVER;
         if (consumer->hindrances == 0)
             (consumer->consumes != NULL ? consumer->traffic : traffic)->completed_ns = now_ns;
@@ -313,7 +314,7 @@ static void recorder_taken_back(struct recorder *recorder, int64_t now_ns, const
     if (entry == NULL)
         return;
     int64_t orphaned_ns = delays_orphaned_ns(recorder, entry);
-    processing_taken_back(recorder, entry);
+    buffer_taken_back(recorder, entry, now_ns);
     stuck_release(recorder, producer->traffic, entry, &seen->message, now_ns);
     entry->delivered_ns = orphaned_ns;
 }
@@ -431,9 +432,7 @@ static void recorder_acked(struct recorder *recorder, int64_t now_ns, const stru
         outages_consumer(recorder, now_ns, seen);
     if ((seen->flags & FRAME_NEGATIVE) == 0)
         return;
-    struct ledger_entry *rejected = holdings_entry(recorder, &seen->message);
-    if (rejected != NULL)
-        rejected->buffered_ns = NS_NEVER; /* it had its turn, so a retry is a new wait */
+    buffer_turn_ended(recorder, seen->actor, holdings_entry(recorder, &seen->message), now_ns);
     letter_rejected(recorder, now_ns, seen);
 }
 
@@ -441,8 +440,10 @@ static void recorder_acked(struct recorder *recorder, int64_t now_ns, const stru
 static void recorder_rare(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     struct ledger_entry *deferred = seen->kind == OBSERVE_DEFERRED ? holdings_entry(recorder, &seen->message) : NULL;
-    if (deferred != NULL && deferred->consumer == seen->actor)
+    if (deferred != NULL && deferred->consumer == seen->actor) {
+        buffer_turn_ended(recorder, seen->actor, deferred, now_ns);
         deferred->delivered_ns = deferred->buffered_ns = now_ns;
+    }
     if (seen->kind >= OBSERVE_DAMAGED)
         disks_observed(recorder, now_ns, seen);
     else if (seen->kind >= OBSERVE_ACTIVATED && !observation_is_of_task(seen))

@@ -113,6 +113,16 @@ struct consumer_work {
     struct spare_time spare;
 };
 
+struct consumer_turn { /* the delivery that a consumer is working on */
+    uint32_t number;
+    int64_t began_ns;
+};
+
+struct consumer_drop { /* a consumer crashed, or gave up what it had received */
+    int64_t at_ns;
+    struct consumer_turn turn;
+};
+
 struct replica_work {  /* the last message that a consumer has received from one replica of an active queue */
     uint64_t sequence; /* 0: it has finished or lost this message */
     uint32_t producer;
@@ -267,6 +277,9 @@ struct producer_record {
     int64_t hung_ns, resumed_ns;           /* the latest period with such faults */
     uint32_t hindrances;                   /* the same, with the faults that only slow it down */
     int64_t hindered_ns, relieved_ns;
+    GArray *hindered;                      /* all such periods that have ended; NULL: none */
+    struct consumer_turn turn;             /* of a consumer */
+    uint32_t turns;                        /* ... how many of its deliveries have a turn number */
     int64_t released_ns;                   /* when it last let go of a message that a fault had held up */
     int64_t others_completed_ns;           /* `completed_ns` of its queue at relieved_ns */
     int64_t finished_ns;                   /* of a consumer: when it last finished a message */
@@ -275,7 +288,7 @@ struct producer_record {
     int64_t dropped_ns;                    /* of a consumer: when it last crashed or gave up what it had received */
     int64_t crashed_ns;                    /* ... when it last crashed */
     int64_t finished_due_ns;               /* ... when the message that it finished last came due; NS_NEVER: unknown */
-    GArray *drops;                         /* int64_t: all values of dropped_ns; NULL: none */
+    GArray *drops;                         /* struct consumer_drop; NULL: none */
     bool failing;                          /* its last message was rejected or given up */
     int64_t failing_since_ns;              /* then: the earliest begin of a wait that failed since the last confirm */
 };
@@ -408,6 +421,8 @@ bool holder_works_on(const struct recorder *recorder, struct holder holder);
 /* stuck.c */
 void stuck_unread(struct recorder *recorder, const struct history_event *event);
 void stuck_fault(struct recorder *recorder, const struct history_event *event); /* begins or ends */
+/* How much of the span the consumer spent frozen or slowed. */
+int64_t stuck_hindered_ns(const struct producer_record *consumer, struct time_span span);
 /* The message no longer waits at this consumer, or at the one that its entry names. */
 void stuck_judge(struct recorder *recorder, struct queue_traffic *traffic, struct ledger_entry *entry,
                  struct holder holder, const struct message *message, int64_t now_ns);

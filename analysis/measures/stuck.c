@@ -19,6 +19,9 @@ void stuck_fault(struct recorder *recorder, const struct history_event *event)
     if (event->kind == HISTORY_FAULT_ENDS) {
         consumer->hindrances--;
         consumer->relieved_ns = event->time_ns;
+        if (consumer->hindered == NULL)
+            consumer->hindered = periods_new();
+        periods_add(consumer->hindered, consumer->hindered_ns, event->time_ns);
         consumer->others_completed_ns = consumer->traffic->completed_ns;
     } else if (consumer->hindrances++ == 0) {
         consumer->hindered_ns = event->time_ns;
@@ -32,6 +35,15 @@ void stuck_fault(struct recorder *recorder, const struct history_event *event)
         consumer->hung_ns = event->time_ns;
     }
     outages_consumer_hangs(consumer, event->time_ns);
+}
+
+int64_t stuck_hindered_ns(const struct producer_record *consumer, struct time_span span)
+{
+    struct time_span before = span; /* the part before a fault that is still active */
+    if (consumer->hindrances > 0)
+        before.end_ns = CLAMP(consumer->hindered_ns, span.start_ns, span.end_ns);
+    int64_t free_ns = consumer->hindered != NULL ? periods_outside_ns(consumer->hindered, before) : span_ns(before);
+    return span_ns(span) - free_ns;
 }
 
 /* Whether the consumer has finished nothing for ten times as long as its slowest usual message takes. */
