@@ -85,7 +85,7 @@ static void plotted_claims_add(struct report *report, const struct drawing *draw
 static char *end_name(const struct drawing *drawing, const struct results *results, const struct result_variant *end)
 {
     guint varying = 0, parameter = 0;
-    for (guint i = 0; end->texts != NULL && results->varied[i] != NULL; i++) {
+    for (guint i = 0; end->texts != NULL && results->varied != NULL && results->varied[i] != NULL; i++) {
         g_autoptr(GPtrArray) values = parameter_values(results, i);
         varying += values->len > 1;
         parameter = values->len > 1 ? i : parameter;

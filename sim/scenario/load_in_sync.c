@@ -60,15 +60,15 @@ static void producer_check(struct loading *loading, const struct tree_node *map,
 {
     const struct scenario *scenario = loading->scenario;
     const struct tree_node *acks = written(map, "acks"), *idempotent = written(map, "idempotent");
-    const struct scenario_queue *queue =
-        producer->queue < scenario->queue_count ? &scenario->queues[producer->queue] : NULL;
-    bool replicated = producer->further_count > 0 || (queue != NULL && queue->replication != REPLICATION_NONE);
+    bool routed = producer->queue < scenario->queue_count;
+    const struct scenario_queue *queue = routed ? &scenario->queues[producer->queue] : NULL;
+    bool replicated = producer->further_count > 0 || (routed && queue->replication != REPLICATION_NONE);
     refuse(loading, acks, producer->acks > ACKS_NONE && !producer->confirms,
            "this value of 'acks' needs confirms: write 'confirms: true'");
     refuse(loading, acks, producer->acks == ACKS_LEADER && replicated && !scenario_meets_leader(scenario, producer),
            "'acks: 1' needs one passive queue whose clients are redirected: else use 'confirm-after' of the queue");
     refuse(loading, acks,
-           producer->acks == ACKS_ALL && queue != NULL && queue_has_in_sync_set(queue) &&
+           producer->acks == ACKS_ALL && routed && queue_has_in_sync_set(queue) &&
                queue->confirm_after != CONFIRM_AFTER_ALL,
            "'acks: all' needs a queue with 'confirm-after: all': give the other producers 'acks: 1' instead");
     if (producer->idempotence != IDEMPOTENCE_ON)

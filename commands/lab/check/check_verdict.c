@@ -68,7 +68,7 @@ static char *expectations_untested(const struct checked *checked)
 
 static const char *limit_remedy(const struct check_result *result)
 {
-    const char *limit = result->truncated_by;
+    const char *limit = result->truncated_by != NULL ? result->truncated_by : "";
     if (result->world_full)
         return ". A producer may resend without end: limit its retry.attempts" OR_SMALLER;
     return g_str_equal(limit, "states")   ? ". Raise --states" OR_SMALLER

@@ -239,7 +239,7 @@ static double doubling_gain(struct period *period, guint stratum, enum period_id
  * at the interval few, each of which could end the estimate by luck. Returns whether any picks were added. */
 static bool interval_narrow(struct period *period, enum period_id cost, guint limit, double least)
 {
-    g_autofree double *gains = g_new(double, period->sample_count);
+    g_autofree double *gains = g_new0(double, period->sample_count);
     double best = 0;
     for (guint i = 0; i < period->sample_count; i++) {
         double gain = doubling_gain(period, i, cost);

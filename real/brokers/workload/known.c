@@ -104,7 +104,7 @@ struct tree_node *known_load(const char *source, struct problems *problems)
     gsize length = strlen(steps_known_nats);
     g_autofree char *text =
         g_str_equal(source, KNOWN_SHIPPED) ? g_strdup(steps_known_nats) : text_file_read(source, &length, &error);
-    if (text == NULL) {
+    if (error != NULL) {
         problem_add(problems, (struct place){0}, "%s. Pass a file, or the built-in list " KNOWN_SHIPPED,
                     error->message);
         return NULL;
