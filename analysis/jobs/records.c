@@ -14,6 +14,7 @@
 #include "sim/scenario/logs.h"
 
 #define BUCKETS_FIRST 64
+#define BACKLOG_JOBS 1024 /* with fewer open jobs, parking would cost more time than its memory is worth */
 
 struct job_client {
     uint32_t group;                           /* of producers */
@@ -65,22 +66,35 @@ static void buckets_double(struct job_records *records)
         }
 }
 
-struct job_message *job_message_find(const struct job_records *records, const struct message *message)
+static void message_unlink(struct job_records *records, const struct job_message *message)
+{
+    struct job_message **link = bucket_of(records, message->id);
+    while (*link != message)
+        link = &(*link)->next_in_bucket;
+    *link = message->next_in_bucket;
+    records->message_count--;
+}
+
+static struct job_message *job_unpark(struct job_records *records, struct job_message *parked);
+
+struct job_message *job_message_find(struct job_records *records, const struct message *message)
 {
     struct job_message *found = *bucket_of(records, message_own_id(message));
     while (found != NULL && found->id != message_own_id(message))
         found = found->next_in_bucket;
-    return found;
+    return found != NULL && found->part == NULL ? job_unpark(records, found) : found;
 }
 
 /* Under `crashq serve`, a message has a record for each of its queues. */
-inline struct job_task *job_task_find(const struct job_records *records, const struct message *message, uint32_t queue,
+inline struct job_task *job_task_find(struct job_records *records, const struct message *message, uint32_t queue,
                                       uint32_t group)
 {
     uint64_t id = message_own_id(message);
-    for (const struct job_message *at = *bucket_of(records, id); at != NULL; at = at->next_in_bucket) {
+    for (struct job_message *at = *bucket_of(records, id); at != NULL; at = at->next_in_bucket) {
         if (at->id != id)
             continue;
+        if (at->part == NULL)
+            at = job_unpark(records, at);
         const struct job_route *route = at->part->route;
         uint32_t rank = route->count > 1 ? job_branches_rank(route->branches, route->count, queue, group) : 0;
         if (rank < route->count && route->branches[rank].queue == queue)
@@ -103,7 +117,7 @@ static struct job_client *client_of(const struct job_records *records, uint32_t 
 }
 
 /* The consumer's task for this message. NULL: it has none left to do. */
-static inline struct job_task *task_of(const struct job_records *records, const struct scenario_consumer *consumer,
+static inline struct job_task *task_of(struct job_records *records, const struct scenario_consumer *consumer,
                                        const struct message *message)
 {
     struct job_task *task = job_task_find(records, message, consumer->queue, consumer->member.number);
@@ -279,11 +293,7 @@ static inline void job_free(struct job_records *records, struct job_record *job)
         next_part = part->next;
         for (struct job_message *message = &part->messages, *next; message != NULL; message = next) {
             next = message->next;
-            struct job_message **link = bucket_of(records, message->id);
-            while (*link != message)
-                link = &(*link)->next_in_bucket;
-            *link = message->next_in_bucket;
-            records->message_count--;
+            message_unlink(records, message);
             if (message != &part->messages)
                 g_free(message);
         }
@@ -385,31 +395,74 @@ static void message_attempted(struct job_records *records, const struct history_
         result_add(records, stage, client->group, id, event->time_ns)->fate = producer->confirms ? JOB_OPEN : JOB_LOST;
 }
 
-/* The producer has an answer, has sent the message without asking for one, or has given it up. */
-static void message_published(struct job_records *records, const struct history_event *event)
+/* `fate` applies if no queue has the message: it is LOST after a confirm, and after a send that asks for none. */
+static inline void message_settle(struct job_message *message, enum job_fate fate, bool confirmed, int64_t now_ns)
 {
-    const struct observation *seen = event->observation;
-    int64_t now_ns = event->time_ns;
-    struct job_message *message = job_message_find(records, &seen->message);
-    if (message == NULL || records->scenario->guest != NULL)
-        return;
     struct job_part *part = message->part;
-    bool abandoned = seen->kind == OBSERVE_ABANDONED;
-    bool rejected = seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0;
     part->job->awaited -= part->parent == NULL && message->fate == JOB_OPEN;
-    message->fate = abandoned ? JOB_ABANDONED : rejected ? JOB_REJECTED : JOB_LOST;
-    message->crashed = abandoned && seen->value == ABANDONED_BY_CRASH;
-    if (part->parent == NULL && seen->kind == OBSERVE_ANSWERED && !rejected)
+    message->fate = fate;
+    if (part->parent == NULL && confirmed)
         part->job->confirmed_ns = MIN(part->job->confirmed_ns, now_ns);
     for (struct job_task *task = part->tasks; task < part->tasks + part->route->count; task++) {
         if (task->resting != JOB_PUBLISHING || task->done)
             continue;
         task_account(task, now_ns);
-        if (!abandoned && !rejected)
+        if (fate == JOB_LOST)
             task->resting = job_branch_is_direct(task->branch) ? JOB_QUEUED : JOB_DELAYED;
         task_update(task, now_ns);
     }
-    job_review(records, part->job, now_ns);
+}
+
+/* Whether nothing has happened to the job since it came due, so that job_unpark() can rebuild it. */
+static bool job_can_park(const struct job_records *records, const struct job_message *message, bool confirmed)
+{
+    const struct job_part *part = message->part;
+    for (const struct job_task *task = part->tasks; task < part->tasks + part->route->count; task++)
+        if (task->resting != JOB_PUBLISHING || task->done)
+            return false;
+    return part->parent == NULL && part->route->required > 0 && message->fate == JOB_OPEN && !part->job->missed &&
+           confirmed == records->scenario->producers[part->job->source].confirms;
+}
+
+static void parked_add(struct job_records *records, uint64_t id, int64_t due_ns, int64_t queued_ns)
+{
+    struct job_message *parked = g_new(struct job_message, 1);
+    message_add(records, NULL, parked, id);
+    parked->parked.due_ns = due_ns;
+    parked->parked.queued_ns = queued_ns;
+}
+
+NOT_INLINED
+static struct job_message *job_unpark(struct job_records *records, struct job_message *parked)
+{
+    uint32_t source = client_of(records, message_of_own_id(parked->id).producer)->group;
+    message_unlink(records, parked);
+    struct job_message *message = &job_new(records, source, parked->id, parked->parked.due_ns)->parts->messages;
+    message_settle(message, JOB_LOST, records->scenario->producers[source].confirms, parked->parked.queued_ns);
+    g_free(parked);
+    return message;
+}
+
+/* The producer has an answer, has sent the message without asking for one, or has given it up. */
+static void message_published(struct job_records *records, const struct history_event *event)
+{
+    const struct observation *seen = event->observation;
+    struct job_message *message = job_message_find(records, &seen->message);
+    if (message == NULL || records->scenario->guest != NULL)
+        return;
+    struct job_record *job = message->part->job;
+    bool abandoned = seen->kind == OBSERVE_ABANDONED;
+    bool rejected = seen->kind == OBSERVE_ANSWERED && (seen->flags & FRAME_NEGATIVE) != 0;
+    bool confirmed = seen->kind == OBSERVE_ANSWERED && !rejected;
+    enum job_fate fate = abandoned ? JOB_ABANDONED : rejected ? JOB_REJECTED : JOB_LOST;
+    if (records->message_count > BACKLOG_JOBS && fate == JOB_LOST && job_can_park(records, message, confirmed)) {
+        parked_add(records, message->id, job->parts->due_ns, event->time_ns);
+        job_free(records, job);
+        return;
+    }
+    message->crashed = abandoned && seen->value == ABANDONED_BY_CRASH;
+    message_settle(message, fate, confirmed, event->time_ns);
+    job_review(records, job, event->time_ns);
 }
 
 static void message_sent(struct job_records *records, const struct history_event *event)
@@ -687,13 +740,22 @@ void job_records_transition(struct job_records *records, const struct history_ev
 
 /* ---- all records ---- */
 
+/* The original messages of the jobs that are parked, or of those that are not. */
+static GPtrArray *originals_list(const struct job_records *records, bool parked)
+{
+    GPtrArray *originals = g_ptr_array_new();
+    for (uint64_t i = 0; i < records->bucket_count; i++)
+        for (struct job_message *at = records->buckets[i]; at != NULL; at = at->next_in_bucket)
+            if (parked ? at->part == NULL : at->part != NULL && at->part->parent == NULL)
+                g_ptr_array_add(originals, at);
+    return originals;
+}
+
 static GPtrArray *jobs_list(const struct job_records *records)
 {
-    GPtrArray *jobs = g_ptr_array_new();
-    for (uint64_t i = 0; i < records->bucket_count; i++)
-        for (const struct job_message *at = records->buckets[i]; at != NULL; at = at->next_in_bucket)
-            if (at->part->parent == NULL)
-                g_ptr_array_add(jobs, at->part->job);
+    GPtrArray *jobs = originals_list(records, false);
+    for (guint i = 0; i < jobs->len; i++)
+        jobs->pdata[i] = ((const struct job_message *)jobs->pdata[i])->part->job;
     return jobs;
 }
 
@@ -708,6 +770,9 @@ static int earlier_first(const void *left, const void *right)
 
 void job_records_end(struct job_records *records, int64_t end_ns)
 {
+    g_autoptr(GPtrArray) parked = originals_list(records, true);
+    for (guint i = 0; i < parked->len; i++)
+        job_unpark(records, parked->pdata[i]);
     g_autoptr(GPtrArray) jobs = jobs_list(records);
     g_ptr_array_sort(jobs, earlier_first);
     for (guint i = 0; i < jobs->len; i++) {
@@ -777,6 +842,11 @@ struct job_records *job_records_copy(const struct job_records *records, void *co
     g_autoptr(GPtrArray) jobs = jobs_list(records);
     for (guint i = 0; i < jobs->len; i++)
         job_copy(copy, jobs->pdata[i]);
+    g_autoptr(GPtrArray) parked = originals_list(records, true);
+    for (guint i = 0; i < parked->len; i++) {
+        const struct job_message *message = parked->pdata[i];
+        parked_add(copy, message->id, message->parked.due_ns, message->parked.queued_ns);
+    }
     for (uint32_t i = 0; i < records->client_count; i++)
         for (const GList *link = records->clients[i].deliveries.head; link != NULL; link = link->next) {
             struct job_delivery delivery = *(const struct job_delivery *)link->data;
@@ -794,6 +864,8 @@ void job_records_free(struct job_records *records)
     g_autoptr(GPtrArray) jobs = jobs_list(records);
     for (guint i = 0; i < jobs->len; i++)
         job_free(records, jobs->pdata[i]);
+    g_autoptr(GPtrArray) parked = originals_list(records, true);
+    g_ptr_array_set_free_func(parked, g_free);
     for (struct job_delivery *delivery = records->spare_deliveries, *next; delivery != NULL; delivery = next) {
         next = delivery->next;
         g_free(delivery);

@@ -5,7 +5,10 @@
  *             └── message                    several, if a stage publishes its result again
  *
  * A part is the original or one result. It has a task for each branch of its route. A record is freed when its job has
- * succeeded and no consumer has anything left to do for it, so a message without a record is a duplicate. */
+ * succeeded and no consumer has anything left to do for it, so a message without a record is a duplicate.
+ *
+ * In a backlog, most jobs have only been published. Such a job is parked: two times replace its record, until the next
+ * lookup rebuilds it. */
 #ifndef CRASHQ_JOBS_RECORDS_H
 #define CRASHQ_JOBS_RECORDS_H
 
@@ -35,7 +38,7 @@ struct job_task {
     int64_t spent_ns[JOB_STATES];
     int64_t worked_ns; /* the end of its first successful work; NS_NEVER: none */
     uint32_t attempts;
-    uint8_t state;      /* enum job_state: that of its furthest delivery, or else `resting` */
+    uint8_t state;      /* enum job_state: the state of its furthest delivery, or else `resting` */
     uint8_t resting;    /* enum job_state */
     uint8_t removal;    /* enum job_fate: how its queue has removed the message; OPEN: it has not */
     bool entered : 1;   /* the message was published to its queue, or arrived there as a dead letter */
@@ -49,11 +52,19 @@ struct job_task {
 };
 
 struct job_message {
-    uint64_t id; /* message_own_id() */
-    struct job_part *part;
-    struct job_message *next, *next_in_bucket;
-    enum job_fate fate; /* OPEN while its producer has it; afterwards, its fate if no queue has it */
-    bool crashed;       /* its worker died before the answer */
+    uint64_t id;           /* message_own_id() */
+    struct job_part *part; /* NULL: its job is parked. No lookup returns such a message */
+    struct job_message *next_in_bucket;
+    union {
+        struct {
+            struct job_message *next;
+            enum job_fate fate; /* OPEN while its producer has it; afterwards, its fate if no queue has it */
+            bool crashed;       /* its worker died before the answer */
+        };
+        struct {
+            int64_t due_ns, queued_ns;
+        } parked;
+    };
 };
 
 struct job_part {
@@ -99,7 +110,7 @@ struct job_reader {
 struct job_records;
 struct job_records *job_records_new(const struct scenario *scenario, uint32_t nodes, uint32_t clients,
                                     struct job_reader reader);
-/* The scenario must have no pipeline and no real program. `context` replaces that of the reader. */
+/* The scenario must have no pipeline and no real program. `context` replaces the reader's context. */
 struct job_records *job_records_copy(const struct job_records *records, void *context);
 void job_records_free(struct job_records *records);
 /* The clients of a real broker report only failures. So assume that each consumer works without a break, in the order
@@ -113,8 +124,8 @@ void job_records_transition(struct job_records *records, const struct history_ev
 void job_records_end(struct job_records *records, int64_t end_ns);
 
 /* These return NULL if there is none. */
-struct job_message *job_message_find(const struct job_records *records, const struct message *message);
-struct job_task *job_task_find(const struct job_records *records, const struct message *message, uint32_t queue,
+struct job_message *job_message_find(struct job_records *records, const struct message *message);
+struct job_task *job_task_find(struct job_records *records, const struct message *message, uint32_t queue,
                                uint32_t group);
 struct job_part *job_result_next(const struct job_task *task, const struct job_part *after); /* NULL: the first */
 

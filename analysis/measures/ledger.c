@@ -14,16 +14,34 @@ struct ledger {
     size_t entry_bytes;     /* struct ledger_entry and its holds, one for each node */
     uint64_t capacity;      /* a power of two */
     uint64_t first, next;   /* sequences in the window: [first, next) */
-    GHashTable *stragglers; /* uint64_t* -> struct ledger_entry* */
+    GHashTable *stragglers; /* a set of sequence numbers, each followed in its allocation by its entry */
     guint swept;            /* without a window: their number after the last sweep */
 };
+
+static GHashTable *stragglers_new(void)
+{
+    return g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+}
+
+static struct ledger_entry *straggler_entry(uint64_t *sequence)
+{
+    return sequence != NULL ? (struct ledger_entry *)(sequence + 1) : NULL;
+}
+
+static struct ledger_entry *straggler_add(struct ledger *ledger, uint64_t sequence)
+{
+    uint64_t *straggler = g_malloc0(sizeof sequence + ledger->entry_bytes);
+    *straggler = sequence;
+    g_hash_table_add(ledger->stragglers, straggler);
+    return straggler_entry(straggler);
+}
 
 struct ledger *ledger_new_sparse(uint32_t nodes)
 {
     struct ledger *ledger = g_new0(struct ledger, 1);
     ledger->entry_bytes = ledger_entry_bytes(nodes);
     ledger->first = ledger->next = 1;
-    ledger->stragglers = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
+    ledger->stragglers = stragglers_new();
     return ledger;
 }
 
@@ -41,11 +59,11 @@ struct ledger *ledger_copy(const struct ledger *ledger)
         return NULL;
     struct ledger *copy = g_memdup2(ledger, sizeof *copy);
     copy->window = g_memdup2(copy->window, copy->capacity * copy->entry_bytes);
-    copy->stragglers = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
+    copy->stragglers = stragglers_new();
     GHashTableIter stragglers;
     g_hash_table_iter_init(&stragglers, ledger->stragglers);
-    for (void *key, *entry; g_hash_table_iter_next(&stragglers, &key, &entry);)
-        g_hash_table_insert(copy->stragglers, g_memdup2(key, sizeof(uint64_t)), g_memdup2(entry, copy->entry_bytes));
+    for (void *key; g_hash_table_iter_next(&stragglers, &key, NULL);)
+        g_hash_table_add(copy->stragglers, g_memdup2(key, sizeof(uint64_t) + copy->entry_bytes));
     return copy;
 }
 
@@ -76,9 +94,7 @@ void ledger_sweep(struct ledger *ledger)
         if (!ledger_closed(oldest)) {
             if (ledger->next - ledger->first < WINDOW_PINNED)
                 return;
-            uint64_t *key = g_new(uint64_t, 1);
-            *key = ledger->first;
-            g_hash_table_insert(ledger->stragglers, key, g_memdup2(oldest, ledger->entry_bytes));
+            memcpy(straggler_add(ledger, ledger->first), oldest, ledger->entry_bytes);
         }
         memset(oldest, 0, ledger->entry_bytes);
         ledger->first++;
@@ -96,9 +112,9 @@ static void ledger_grow(struct ledger *ledger)
     g_free(old);
 }
 
-static gboolean straggler_closed(G_GNUC_UNUSED void *key, void *entry, G_GNUC_UNUSED void *context)
+static gboolean straggler_closed(void *key, G_GNUC_UNUSED void *value, G_GNUC_UNUSED void *context)
 {
-    return ledger_closed(entry);
+    return ledger_closed(straggler_entry(key));
 }
 
 static struct ledger_entry *sparse_attempt(struct ledger *ledger, uint64_t sequence)
@@ -107,10 +123,8 @@ static struct ledger_entry *sparse_attempt(struct ledger *ledger, uint64_t seque
         g_hash_table_foreach_remove(ledger->stragglers, straggler_closed, NULL);
         ledger->swept = g_hash_table_size(ledger->stragglers);
     }
-    struct ledger_entry *entry = g_malloc0(ledger->entry_bytes);
-    g_hash_table_insert(ledger->stragglers, g_memdup2(&sequence, sizeof sequence), entry);
     ledger->first = ledger->next = MAX(ledger->next, sequence + 1);
-    return entry;
+    return straggler_add(ledger, sequence);
 }
 
 struct ledger_entry *ledger_attempt(struct ledger *ledger, uint64_t sequence)
@@ -130,7 +144,7 @@ struct ledger_entry *ledger_find(struct ledger *ledger, uint64_t sequence)
 {
     if (sequence >= ledger->first && sequence < ledger->next)
         return ledger_slot(ledger, sequence);
-    return g_hash_table_lookup(ledger->stragglers, &sequence);
+    return straggler_entry(g_hash_table_lookup(ledger->stragglers, &sequence));
 }
 
 uint64_t ledger_attempted(const struct ledger *ledger)
@@ -160,7 +174,7 @@ void ledger_foreach_open(struct ledger *ledger, void (*visit)(void *, uint64_t, 
 {
     g_autoptr(GPtrArray) keys = ledger_keys(ledger);
     for (guint i = 0; i < keys->len; i++) {
-        struct ledger_entry *entry = g_hash_table_lookup(ledger->stragglers, keys->pdata[i]);
+        struct ledger_entry *entry = straggler_entry(keys->pdata[i]);
         if (!ledger_closed(entry))
             visit(context, *(const uint64_t *)keys->pdata[i], entry);
     }

@@ -11,12 +11,14 @@
 #include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include "models/base/check.h"
 #include "models/base/host.h"
 #include "models/base/host_guard.h"
+#include "models/base/host_reuse.h"
 #include "models/base/host_system.h"
 
 #define DENSE_LEAST_BYTES (UINT64_C(1) << 21) /* the size of a large page; smaller ranges gain nothing */
@@ -181,6 +183,18 @@ void host_forget(void *pages, uint64_t bytes)
         pages_unmap(pages, bytes);
     else
         CHECK(system_pages_clear(pages, bytes));
+}
+
+void host_clear(void *memory, uint64_t bytes)
+{
+    if (bytes < HOST_RELEASE_BYTES) {
+        memset(memory, 0, bytes);
+        return;
+    }
+    uint64_t head = -(uintptr_t)memory % DENSE_LEAST_BYTES, tail = ((uintptr_t)memory + bytes) % DENSE_LEAST_BYTES;
+    memset(memory, 0, head);
+    host_forget((char *)memory + head, bytes - head - tail);
+    memset((char *)memory + bytes - tail, 0, tail);
 }
 
 void host_pages_release(void *range, uint64_t bytes)

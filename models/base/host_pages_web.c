@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "models/base/host.h"
+#include "models/base/host_reuse.h"
 
 #define PAGE_BYTES 4096
 
@@ -20,6 +21,11 @@ void *host_pages_reserve(uint64_t bytes, bool dense)
         host_out_of_memory();
     uintptr_t reused_bytes = fresh > (uintptr_t)range ? fresh - (uintptr_t)range : 0;
     return memset(range, 0, reused_bytes < bytes ? reused_bytes : (size_t)bytes);
+}
+
+void host_clear(void *memory, uint64_t bytes)
+{
+    memset(memory, 0, (size_t)bytes);
 }
 
 void host_pages_release(void *range, uint64_t bytes)

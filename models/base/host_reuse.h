@@ -13,6 +13,10 @@ void host_keep(void *range, uint64_t bytes, uint64_t dirty_bytes);
 /* As host_reserve(), but the first `dirty_bytes` are undefined. A kept range of these sizes saves the page faults. */
 void *host_reserve_kept(uint64_t bytes, uint64_t dirty_bytes);
 
+#define HOST_RELEASE_BYTES (UINT64_C(1) << 22)
+/* Zeroes private memory. From HOST_RELEASE_BYTES on, it gives the pages back to the system instead of writing them. */
+void host_clear(void *memory, uint64_t bytes);
+
 /* Memory with undefined bytes, for a short-lived copy. It is aligned to 16 bytes. */
 void *host_take(uint64_t bytes);
 void host_give(void *memory);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
+#include "models/base/host_reuse.h"
 #include "models/base/inlining.h"
 #include "models/contract/node_clock.h"
 #include "models/contract/pipelines.h"
@@ -78,7 +79,7 @@ static void actor_crash(const struct part_context *context, struct actor *actor,
     bool keeps_core = shape_is_source(shape, in->part);
     uint16_t armed = shape_timer_outlives(shape, in->part, TIMER_ARRIVAL) ? actor->armed & 1u << TIMER_ARRIVAL : 0;
     if (!keeps_core)
-        memset(actor, 0, part_used_bytes(shape, in->part, actor));
+        host_clear(actor, part_used_bytes(shape, in->part, actor));
     *actor = (struct actor){
         .booted = 1, .continues = keeps_core, .armed = armed, .keeps_core = keeps_core, .crashes = crashes};
     effect_pending(effects, PENDING_DOWN)->actor = (uint16_t)in->part;

@@ -26,6 +26,7 @@
 #include "models/base/block_size_cap.h"
 #include "models/base/check.h"
 #include "models/base/digest.h"
+#include "models/base/host_reuse.h"
 #include "sim/world/blocks.h"
 
 static uint8_t *disk_at(struct disk *disk, uint64_t position)
@@ -161,10 +162,28 @@ static void disk_end_at(struct disk *disk, uint64_t position)
         disk->offset = 0;
 }
 
+/* Extends a range of zeros by `more` bytes. Now and then it clears the whole range, which returns its memory. */
+static void zeros_extend(uint8_t *zeros, uint64_t bytes, uint64_t more)
+{
+    uint64_t from = (bytes + more) / HOST_RELEASE_BYTES > bytes / HOST_RELEASE_BYTES ? 0 : bytes;
+    host_clear(zeros + from, bytes + more - from);
+}
+
+/* In pieces, so that a long log is never in memory twice. */
+static void disk_move_to_front(struct disk *disk, uint64_t bytes)
+{
+    for (uint64_t moved = 0, piece; moved < bytes; moved += piece) {
+        piece = bytes - moved < HOST_RELEASE_BYTES ? bytes - moved : HOST_RELEASE_BYTES;
+        memcpy(disk->bytes + moved, disk->bytes + disk->offset + moved, piece);
+        zeros_extend(disk->bytes + disk->offset, moved, piece);
+    }
+    disk->offset = 0;
+}
+
 static void disk_trim(struct disk *disk, uint64_t position)
 {
     uint64_t gone = position - disk->start, stay = disk->end - position;
-    memset(disk_at(disk, disk->start), 0, gone);
+    zeros_extend(disk->bytes, disk->offset, gone);
     disk->start = position;
     disk->offset += gone;
     disk_trim_damage(disk);
@@ -173,11 +192,8 @@ static void disk_trim(struct disk *disk, uint64_t position)
     if (disk->whole < position)
         disk->whole = position;
     disk_keep_views(disk, disk->views);
-    if (disk->offset >= stay) {
-        memcpy(disk->bytes, disk->bytes + disk->offset, stay);
-        memset(disk->bytes + disk->offset, 0, stay);
-        disk->offset = 0;
-    }
+    if (disk->offset >= stay)
+        disk_move_to_front(disk, stay);
 }
 
 /* Leaves a torn piece of the record at `position`. Returns the new end of the log. */

@@ -1,5 +1,6 @@
 """Compares the measures of jobs with a calculation from the trace, which knows only who must finish each job."""
 import copy
+import csv
 import json
 import os
 import random
@@ -141,6 +142,24 @@ def test_the_measures_agree_with_the_trace(crashq, seed):
     assert (jobs["count"], jobs["succeeded"]) == (len(times), len(finite))
     assert jobs["on_time"] == (pytest.approx(share_on_time(system, times), abs=1e-6) if times else None)
     assert jobs["time_to_success"]["max"] == (pytest.approx(max(finite), rel=1e-5) if finite else None)
+
+
+@pytest.mark.parametrize("drain", ["1m", "1ms"])
+def test_the_parked_jobs_of_a_backlog_keep_their_times(crashq, drain):
+    _, events = simulate(crashq, {
+        "duration": "1s", "drain": {"for": drain}, "queues": {"q": {}}, "consumers": {"c": {"queue": "q", "service": "100us"}},
+        "producers": {"p": {"queue": "q", "rate": "1000/s"}, "r": {"queue": "q", "rate": "1000/s", "confirms": "false"}},
+        "faults": [{"at": "1ms", "stop": "consumer c", "restart": "2s"}]})
+    times = {(event["message"], event["event"]): event["time"] for event in events}
+    rows = list(csv.DictReader(crashq("trace", "result", "--as", "csv", status=ANY_VERDICT).stdout.splitlines()))
+    assert len(rows) == sum(event["event"] == "due" for event in events) > 1800
+    for row in (row for row in rows if 0.01 < float(row["due"]) < 0.99):
+        job, has_confirms = row["job"], row["job"].startswith("p")
+        queued = times[job, "answered" if has_confirms else "published"]
+        assert float(row["due"]) == pytest.approx(times[job, "due"], abs=1e-6)
+        assert float(row["publishing"]) == pytest.approx(queued - times[job, "due"], abs=1e-6)
+        assert bool(row["confirmed"]) == has_confirms
+        assert row["fate"] == ("succeeded" if (job, "processed") in times else "open")
 
 
 def test_finishing_earlier_never_lowers_the_share(crashq):

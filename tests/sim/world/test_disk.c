@@ -1,5 +1,6 @@
 /* A single disk: the range that an fsync covers, and the data that a crash leaves. */
 #include "models/node/record.h"
+#include "sim/world/blocks.h"
 #include "tests/sim/world/parts.h"
 
 static int disk_setup(void **state)
@@ -323,6 +324,27 @@ static void trimming_gives_the_room_back(void **state)
     assert_true(part_used_bytes(lone->shape, lone->part, lone->block) < 1024);
 }
 
+/* From a few megabytes on, a trim returns pages instead of writing zeros, and moves the rest of the log in pieces. */
+static void a_long_log_survives_its_trims_and_leaves_only_zeros(void **state)
+{
+    enum { RECORDS = 600000, STEP = 50000 };
+    struct lone_part *lone = *state;
+    host_release(lone->block, lone->shape->disk_bytes);
+    lone->shape->disk_bytes = bytes_of(1, RECORDS) + 1024;
+    lone->block = host_reserve(lone->shape->disk_bytes);
+    appends(lone, 1, RECORDS);
+    for (uint64_t trimmed = STEP; trimmed < RECORDS; trimmed += STEP) {
+        happens(lone, PART_DISK_TRIM, bytes_of(1, trimmed));
+        holds(lone, trimmed + 1, RECORDS);
+        struct disk_view view = view_of(lone);
+        const uint8_t *first = lone->block + sizeof(struct disk), *end = view.bytes + (view.end - view.start);
+        uint8_t others = 0;
+        for (const uint8_t *at = first; at < lone->block + lone->shape->disk_bytes; at++)
+            others |= at < view.bytes || at >= end ? *at : 0;
+        assert_int_equal(others, 0);
+    }
+}
+
 static void a_full_disk_is_a_bound(void **state)
 {
     struct lone_part *lone = *state;
@@ -538,6 +560,7 @@ int main(void)
         TEST(bytes_cut_off_the_end_are_zero),
         TEST(a_trimmed_log_keeps_its_positions_and_its_rest),
         TEST(trimming_gives_the_room_back),
+        TEST(a_long_log_survives_its_trims_and_leaves_only_zeros),
         TEST(a_full_disk_is_a_bound),
         TEST(each_damage_ends_the_readable_log_before_its_synced_position),
         TEST(the_damage_of_a_running_node_appears_at_its_crash),
