@@ -89,6 +89,14 @@ static struct arrivals *watcher_arrivals(struct watcher *watcher, const struct d
     return (struct arrivals *)((char *)(watcher + 1) + account_bytes(config));
 }
 
+void watcher_prefetch(const struct simulator *sim, uint32_t connection, unsigned end)
+{
+    struct watcher *watcher = watcher_at(sim, connection, end, 0);
+    __builtin_prefetch(watcher, 1);
+    __builtin_prefetch(watcher_account(watcher) + 1, 1);
+    __builtin_prefetch(watcher_arrivals(watcher, watcher_config(sim->shape, connection, 0)), 1);
+}
+
 void watcher_open(struct watcher *watcher, const struct detector_config *config, int64_t now_ns)
 {
     account_open(watcher_account(watcher), config, now_ns);

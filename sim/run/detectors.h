@@ -23,6 +23,7 @@ uint64_t watchers_bytes(const struct world_shape *shape);
 uint32_t watchers_count(const struct world_shape *shape, uint32_t connection);
 const struct detector_config *watcher_config(const struct world_shape *shape, uint32_t connection, uint32_t detector);
 struct watcher *watcher_at(const struct simulator *sim, uint32_t connection, unsigned end, uint32_t detector);
+void watcher_prefetch(const struct simulator *sim, uint32_t connection, unsigned end); /* of the first detector */
 
 /* Only if its detector counts heartbeats: the connection opens, or a heartbeat arrives. Both set `deadline_ns`. */
 void watcher_open(struct watcher *watcher, const struct detector_config *config, int64_t now_ns);

@@ -157,6 +157,11 @@ bool event_queue_pop(struct event_queue *queue, int64_t until_ns, int64_t *ret_t
     }
 }
 
+const struct due *event_queue_peek(const struct event_queue *queue)
+{
+    return queue->near_count > 0 ? &slot_at(queue, queue->near[queue->near_count - 1].key & SLOT_MASK)->due : NULL;
+}
+
 int64_t event_queue_next_ns(const struct event_queue *queue)
 {
     return queue->near_count > 0 ? queue->near[queue->near_count - 1].time_ns : radix_heap_next_ns(&queue->far);

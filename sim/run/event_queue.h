@@ -52,6 +52,8 @@ bool event_queue_cancel(struct event_queue *queue, event_handle handle);
 /* Returns the next event at or before `until_ns`. False: there is none, and no event before `until_ns` may be added any
  * more (the search may have passed cancelled events up to that time). */
 bool event_queue_pop(struct event_queue *queue, int64_t until_ns, int64_t *ret_time_ns, struct due *ret_due);
+/* A guess at the next event, which may have been cancelled; NULL: finding it would take time. */
+const struct due *event_queue_peek(const struct event_queue *queue);
 /* No event is earlier than this; INT64_MAX if none is left. After a pop without an event, it is after `until_ns`. */
 int64_t event_queue_next_ns(const struct event_queue *queue);
 /* The pending event in one of `slots.count` slots; 0: it is free. */

@@ -3,36 +3,57 @@
 #include "sim/run/limits.h"
 
 #include "sim/run/simulator_state.h"
+#include "sim/world/large_world.h"
 
 /* ---- where work waits ---- */
 
-static bool a_producer_waits(const struct simulator *sim, enum producer_wait wait)
+/* A scan reports these bits in addition to enum queue_limit. */
+enum { AT_MAX_IN_FLIGHT = 1 << 8, TOLD_TO_WAIT = 1 << 9, AT_WINDOW = 1 << 10 };
+
+static unsigned producers_scan(const struct simulator *sim)
 {
+    static const unsigned bits[] = {
+        [PRODUCER_AT_MAX_IN_FLIGHT] = AT_MAX_IN_FLIGHT, [PRODUCER_TOLD_TO_WAIT] = TOLD_TO_WAIT};
+    unsigned found = 0;
     for (uint32_t actor = sim->shape->node_count; actor < sim->shape->actor_count; actor++)
-        if (sim->shape->actors[actor].kind == CLIENT_PRODUCER && world_actor_up(sim->world, actor) &&
-            producer_wait(world_client(sim->world, actor)) == wait)
-            return true;
-    return false;
+        if (sim->shape->actors[actor].kind == CLIENT_PRODUCER && world_actor_up(sim->world, actor))
+            found |= bits[producer_wait(world_client(sim->world, actor))];
+    return found;
 }
 
 /* In the broker, a node without a replica has only a session with the leader. */
-static bool queue_is_at(const struct simulator *sim, uint32_t queue, enum queue_limit limit)
+static unsigned queue_scan(const struct simulator *sim, uint32_t queue)
 {
-    bool anywhere = limit == QUEUE_AT_SESSION || sim->scenario->model != MODEL_BROKER;
-    node_set nodes = anywhere ? nodes_below(sim->shape->node_count) : sim->scenario->queues[queue].replicas;
-    for (; nodes != 0; nodes &= nodes - 1)
-        if (world_queue_limits(sim->world, nodes_first(nodes), (uint16_t)queue) & limit)
-            return true;
-    return false;
+    node_set all = nodes_below(sim->shape->node_count);
+    node_set replicas = sim->scenario->model == MODEL_BROKER ? sim->scenario->queues[queue].replicas : all;
+    unsigned found = 0;
+    for (node_set left = sim->scenario->forwards ? all : replicas; left != 0; left &= left - 1) {
+        unsigned limits = world_queue_limits(sim->world, nodes_first(left), (uint16_t)queue);
+        found |= (replicas >> nodes_first(left) & 1) != 0 ? limits : limits & QUEUE_AT_SESSION;
+    }
+    return found;
 }
 
-static bool a_queue_is_at(const struct simulator *sim, enum queue_limit limit)
+/* The blocks of connections that never sent anything stay untouched, so they need no memory. */
+static unsigned windows_scan(const struct simulator *sim)
 {
-    for (uint32_t queue = 0; queue < scenario_queue_total(sim->scenario); queue++)
-        if (queue_is_at(sim, queue, limit))
-            return true;
-    return false;
+    uint32_t lanes = world_had_full_window(sim->world) ? 2 * sim->shape->connection_count : 0;
+    for (uint32_t lane = 0; lane < lanes; lane++)
+        if (sim->lanes[lane].sent_ns != 0 && world_window_is_full(sim->world, lane / 2, 1 - lane % 2))
+            return AT_WINDOW;
+    return 0;
 }
+
+/* Visits each producer and queue once for all limits, because there can be thousands of them. */
+static unsigned world_scan(const struct simulator *sim)
+{
+    unsigned found = producers_scan(sim) | windows_scan(sim);
+    for (uint32_t queue = 0; queue < scenario_queue_total(sim->scenario); queue++)
+        found |= queue_scan(sim, queue);
+    return found;
+}
+
+/* ---- whether the work could go on without the limit ---- */
 
 static bool reaches_a_node(const struct simulator *sim, uint32_t client)
 {
@@ -62,20 +83,10 @@ static bool an_idle_consumer_is_at(const struct simulator *sim, enum queue_limit
         const struct scenario_queue *queue = &sim->scenario->queues[consumer->queue];
         bool applies = limit == QUEUE_AT_FETCH ? queue->is_log : !queue->is_log && consumer->prefetch != 0;
         for (uint32_t i = 0; applies && i < (queue->is_log ? queue->partitions : 1); i++)
-            if (queue_is_at(sim, scenario_partition(sim->scenario, consumer->queue, i), limit))
+            if (queue_scan(sim, scenario_partition(sim->scenario, consumer->queue, i)) & limit)
                 return true;
     }
     return false;
-}
-
-static bool in_flight_holds(const struct simulator *sim)
-{
-    return a_producer_waits(sim, PRODUCER_AT_MAX_IN_FLIGHT);
-}
-
-static bool forwarded_holds(const struct simulator *sim)
-{
-    return a_producer_waits(sim, PRODUCER_TOLD_TO_WAIT);
 }
 
 static bool prefetch_holds(const struct simulator *sim)
@@ -85,26 +96,17 @@ static bool prefetch_holds(const struct simulator *sim)
 
 static bool fetch_holds(const struct simulator *sim)
 {
-    return sim->scenario->has_logs && an_idle_consumer_is_at(sim, QUEUE_AT_FETCH);
-}
-
-/* The blocks of connections that never sent anything stay untouched, so they need no memory. */
-static bool window_holds(const struct simulator *sim)
-{
-    for (uint32_t lane = 0; lane < 2 * sim->shape->connection_count; lane++)
-        if (sim->lanes[lane].sent_ns != 0 && world_window_is_full(sim->world, lane / 2, 1 - lane % 2))
-            return true;
-    return false;
+    return an_idle_consumer_is_at(sim, QUEUE_AT_FETCH);
 }
 
 static bool dead_letters_holds(const struct simulator *sim)
 {
-    return sim->scenario->has_dead_letters && a_queue_is_at(sim, QUEUE_AT_DEAD_LETTERS);
+    return sim->scenario->has_dead_letters;
 }
 
 static bool operations_holds(const struct simulator *sim)
 {
-    return sim->shape->pair_count > 0 && a_queue_is_at(sim, QUEUE_AT_OPERATIONS);
+    return sim->shape->pair_count > 0;
 }
 
 /* During a fault, or behind a busy CPU, the publishes would wait in any case. */
@@ -113,7 +115,7 @@ static bool session_holds(const struct simulator *sim)
     for (uint32_t node = 0; node < sim->shape->node_count; node++)
         if (sim->host_slots[node].cpu_queue.count > OUTPUTS_MAX)
             return false;
-    return sim->scenario->forwards && sim->targets.count == 0 && a_queue_is_at(sim, QUEUE_AT_SESSION);
+    return sim->scenario->forwards && sim->targets.count == 0;
 }
 
 /* ---- the same scenario without a limit ---- */
@@ -159,14 +161,15 @@ static void operations_lift(struct scenario *scenario)
 }
 
 const struct limit_row limit_rows[LIMITS] = {
-    {"max-in-flight", in_flight_holds, in_flight_lift},
-    {"cluster.sizes.forwarded", forwarded_holds, forwarded_lift},
-    {"prefetch", prefetch_holds, prefetch_lift},
-    {"cluster.sizes.fetch", fetch_holds, fetch_lift},
-    {"cluster.sizes.window", window_holds, window_lift},
-    {"cluster.sizes.dead-letters", dead_letters_holds, dead_letters_lift},
-    {"cluster.sizes.operations", operations_holds, operations_lift},
-    {"the simulator's limit of 32767 unconfirmed publishes per node and quorum queue", session_holds, NULL},
+    {"max-in-flight", AT_MAX_IN_FLIGHT, NULL, in_flight_lift},
+    {"cluster.sizes.forwarded", TOLD_TO_WAIT, NULL, forwarded_lift},
+    {"prefetch", QUEUE_AT_PREFETCH, prefetch_holds, prefetch_lift},
+    {"cluster.sizes.fetch", QUEUE_AT_FETCH, fetch_holds, fetch_lift},
+    {"cluster.sizes.window", AT_WINDOW, NULL, window_lift},
+    {"cluster.sizes.dead-letters", QUEUE_AT_DEAD_LETTERS, dead_letters_holds, dead_letters_lift},
+    {"cluster.sizes.operations", QUEUE_AT_OPERATIONS, operations_holds, operations_lift},
+    {"the simulator's limit of 32767 unconfirmed publishes per node and quorum queue", QUEUE_AT_SESSION, session_holds,
+     NULL},
 };
 
 /* ---- samples ---- */
@@ -177,21 +180,31 @@ static int64_t sample_share_ns(const struct scenario *scenario, uint32_t number)
     return (number < LIMIT_SAMPLES ? scenario->duration_ns - scenario->warm_up_ns : scenario->drain_ns) / LIMIT_SAMPLES;
 }
 
-/* A sample's place in its share follows the golden ratio, so the samples do not keep step with anything periodic. */
-void limits_plan_sample(struct simulator *sim, uint32_t number)
+/* A sample's place in its share follows the golden ratio, so the samples do not keep step with anything periodic. Its
+ * event carries the last scan: the bits in `connection`, and in `value` the number of steps before it. */
+static void sample_plan(struct simulator *sim, uint32_t number, unsigned found)
 {
     const struct scenario *scenario = sim->scenario;
     int64_t share_ns = sample_share_ns(scenario, number);
     int64_t phase_ns = number < LIMIT_SAMPLES ? scenario->warm_up_ns : scenario->duration_ns;
     int64_t time_ns = phase_ns + number % LIMIT_SAMPLES * share_ns + share_ns / 1000 * ((number + 1) * 618 % 1000);
+    struct due due = {.kind = DUE_SAMPLE, .argument = number, .connection = found, .value = sim->totals.events};
     if (number < 2 * LIMIT_SAMPLES)
-        event_queue_push(&sim->queue, time_ns, &(struct due){.kind = DUE_SAMPLE, .argument = number});
+        event_queue_push(&sim->queue, time_ns, &due);
+}
+
+void limits_init(struct simulator *sim)
+{
+    sample_plan(sim, 0, 0);
 }
 
 void limits_sample(struct simulator *sim, const struct due *due)
 {
-    for (uint32_t limit = 0; limit < LIMITS; limit++)
-        if (limit_rows[limit].holds(sim))
+    unsigned found = sim->totals.events == due->value ? due->connection : world_scan(sim);
+    for (uint32_t limit = 0; limit < LIMITS; limit++) {
+        const struct limit_row *row = &limit_rows[limit];
+        if ((found & row->bit) != 0 && (row->holds == NULL || row->holds(sim)))
             sim->totals.held_ns[limit] += sample_share_ns(sim->scenario, due->argument);
-    limits_plan_sample(sim, due->argument + 1);
+    }
+    sample_plan(sim, due->argument + 1, found);
 }

@@ -12,7 +12,8 @@ struct simulator;
 
 struct limit_row {
     const char *name; /* the key that sets it. For an artefact: a description, as the subject of a sentence */
-    bool (*holds)(const struct simulator *sim); /* whether work is waiting at it now */
+    unsigned bit;     /* of a scan of the world: something is at this limit */
+    bool (*holds)(const struct simulator *sim); /* whether that holds work back now; NULL: it always does */
     /* Removes it from a copy of a scenario that has its own lists of producers and consumers. NULL: it is an artefact
      * of the simulator, which real systems do not have and no key can lift. */
     void (*lift)(struct scenario *scenario);

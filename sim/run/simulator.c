@@ -10,10 +10,12 @@
 #include "sim/run/autoscaler.h"
 #include "sim/run/detectors.h"
 #include "sim/run/guest_connections.h"
+#include "sim/run/prefetch.h"
 #include "sim/run/simulator_state.h"
 #include "sim/run/step_classes.h"
 #include "sim/run/verify.h"
 #include "sim/run/worker_check.h"
+#include "sim/world/large_world.h"
 #include "sim/world/quiescence.h"
 #include "sim/world/recycle.h"
 
@@ -153,7 +155,7 @@ struct simulator *simulator_new(const struct world_shape *shape, const struct si
     faults_init(sim);
     balancer_init(sim);
     reviews_init(sim);
-    limits_plan_sample(sim, 0);
+    limits_init(sim);
     simulator_plan_end(sim);
     return sim;
 }
@@ -485,10 +487,14 @@ static void slice_run(void *context)
 {
     const struct slice *slice = context;
     struct simulator *sim = slice->sim;
+    bool large = shape_is_large(sim->shape);
     struct due due;
     while (sim->status == SIMULATOR_RUNNING && sim->totals.events < slice->stop &&
-           event_queue_pop(&sim->queue, slice->until_ns, &sim->now_ns, &due))
+           event_queue_pop(&sim->queue, slice->until_ns, &sim->now_ns, &due)) {
+        if (large)
+            prefetch_next_event(sim);
         simulator_happen(sim, &due);
+    }
 }
 
 /* Each input of a guest follows the events up to its time. */

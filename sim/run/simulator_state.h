@@ -290,7 +290,7 @@ void reviews_due(struct simulator *sim);
 void reviews_end(struct simulator *sim); /* the run is over, but actions are still pending */
 
 /* limits.c */
-void limits_plan_sample(struct simulator *sim, uint32_t number);
+void limits_init(struct simulator *sim);
 void limits_sample(struct simulator *sim, const struct due *due);
 
 /* alarms.c */

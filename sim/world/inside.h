@@ -19,6 +19,7 @@ struct world {
     uint8_t *scratch; /* zero; as long as the largest block */
     struct oracle *monitor;
     bool shortcuts; /* frequent actions skip the general cascade (shortcut.c) */
+    bool had_full_window; /* at any time; restoring a snapshot does not clear it */
 
     /* The effects of the last action. The inputs stay valid until the next action, because pendings point into them. */
     struct part_input *inputs;

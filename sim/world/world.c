@@ -9,12 +9,12 @@
 #include "models/base/host.h"
 #include "models/base/host_reuse.h"
 #include "sim/world/cascade.h"
+#include "sim/world/large_world.h"
 #include "sim/world/models.h"
 #include "sim/world/text.h"
 #include "sim/world/wire_tap.h"
 
 #define BLOCK_ALIGNMENT UINT64_C(64)
-#define MANY_CLIENTS 100
 
 /* ---- life ---- */
 
@@ -67,19 +67,6 @@ static void world_lay_out(struct memory_range *range, const struct world_shape *
     ret_world->scratch = range_take(range, largest);
 }
 
-/* The messages of many clients are scattered over the blocks of nodes, disks and oracle, so that most accesses to small
- * pages would miss the TLB. */
-static void world_prefer_large_pages(const struct world *world)
-{
-    const struct world_shape *shape = world->shape;
-    uint32_t monitor = shape_part_monitor(shape);
-    host_prefer_large_pages(world_block(world, monitor), part_block_bytes(shape, monitor));
-    for (uint32_t node = 0; node < shape->node_count; node++) {
-        host_prefer_large_pages(world_block(world, node), part_block_bytes(shape, node));
-        host_prefer_large_pages(world_block(world, shape_part_disk(shape, node)), shape->disk_bytes);
-    }
-}
-
 struct world *world_new(const struct world_shape *shape)
 {
     struct memory_range measure = {0};
@@ -96,7 +83,7 @@ struct world *world_new(const struct world_shape *shape)
     world->effects.pending = world->pendings;
     world->effects.observations = world->observations;
     world->effects.verdicts = world->verdicts;
-    if (shape->purpose == SHAPE_RUN && shape->client_count >= MANY_CLIENTS)
+    if (shape_is_large(shape))
         world_prefer_large_pages(world);
     return world;
 }
@@ -185,6 +172,7 @@ static bool cascade_part(struct cascade *cascade, const struct part_input *in)
     struct disk_view view;
     if (acts)
         cascade_prepare(cascade, in, &view);
+    world->had_full_window |= in->kind == PART_ACTOR_BLOCKED;
     part_step(&cascade->context, world_block(world, in->part), in, &effects);
     if (effects.truncated != BOUND_NONE)
         return world_note_full(world, in->part, effects.truncated);
