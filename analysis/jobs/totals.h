@@ -13,10 +13,10 @@
 struct late_job {
     struct job_summary job;
     int64_t deadline_ns;
-    uint32_t slower_queue; /* in the tally of a queue: that of another branch which held the job up */
+    uint32_t slower_queue; /* in the tally of a queue: another branch's queue that held the job up */
 };
 
-struct job_tally { /* the jobs of one producer group, or those of them that entered one queue */
+struct job_tally { /* the jobs of one producer group, or only its jobs that entered one queue */
     uint32_t source;
     uint64_t jobs, on_time, undecided;
     uint64_t drained;                     /* on time, and done after the end of the load */

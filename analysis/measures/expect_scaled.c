@@ -17,13 +17,13 @@
 enum { TAIL_MESSAGES_MIN = 10 }; /* a percentile with fewer messages beyond it is as uncertain as a maximum */
 
 /* The value of a measure whose path differs in its last part. */
-static double value_beside(const struct measures *run, const char *path, const char *last)
+static double sibling_value(const struct measures *run, const char *path, const char *last)
 {
     g_autofree char *other = g_strdup_printf("%.*s.%s", (int)(strrchr(path, '.') - path), path, last);
     return measures_get(run, other).value;
 }
 
-/* The messages of the queue or group that a measure belongs to, or else those of the run. */
+/* The messages of the queue or group that a measure belongs to, or else all messages of the run. */
 static double messages_behind(const struct measures *run, const char *path)
 {
     int length = (int)(measures_path_is_of_a_queue(path) ? measures_queue_length(path) + 1 : group_prefix_length(path));
@@ -38,7 +38,7 @@ static double percentile_error_s(const struct measures *run, const char *path)
     const char *name = "p90";
     for (size_t i = 0; i < G_N_ELEMENTS(higher); i++)
         name = g_str_equal(strrchr(path, '.') + 1, higher[i][0]) ? higher[i][1] : name;
-    return SCALE_TIME_ERROR * value_beside(run, path, name);
+    return SCALE_TIME_ERROR * sibling_value(run, path, name);
 }
 
 /* The slowest client ends an outage, and among many clients it may need one more attempt. */
@@ -71,7 +71,7 @@ static struct value_range time_range(const struct scenario *scenario, const stru
 /* Longer outages change a share of requests by as much as the uptime. Three in n is the rule for a sample of n. */
 static struct value_range availability_range(const struct measures *run, const char *path, struct value_range range)
 {
-    double error = SCALE_TIME_ERROR * (1 - fmin(range.at_least, value_beside(run, path, "uptime")));
+    double error = SCALE_TIME_ERROR * (1 - fmin(range.at_least, sibling_value(run, path, "uptime")));
     return (struct value_range){range.censored, fmax(0, range.at_least - error - 3 / messages_behind(run, path)),
                                 fmin(1, range.at_most + error)};
 }

@@ -4,7 +4,7 @@
 
 #include "analysis/measures/expect.h"
 
-/* The range of a measure in the full system. Without a scale, it is that of the measure. */
+/* The range of a measure in the full system. Without a scale, it is the measure's own range. */
 struct value_range full_size_range(const struct scenario *scenario, const struct measures *run, struct measure measure);
 /* Corrects a result that was judged at face value. Without a scale, it stays. */
 void scaled_judge(const struct scenario *scenario, struct expectation_result *result,

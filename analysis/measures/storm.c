@@ -48,7 +48,7 @@ static bool kept_up_before(const struct attempt_usage *usage, const struct usage
     return false;
 }
 
-/* Condition 4. `sums` are those of the queue. */
+/* Condition 4. `sums` belong to the queue. */
 static bool dependency_rules_out(const struct attempt_usage *usage, uint32_t index, uint32_t first, const double *sums)
 {
     const struct usage *dependency = &usage->dependencies[index];

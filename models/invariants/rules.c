@@ -1,6 +1,6 @@
 /* Lists the protocol rules that the invariant checker tests on the outputs of simulated nodes and Kafka consumers, and
- * records the details of a broken rule (a mismatch) for the report. docs/reference/properties.md names a mutant, a
- * deliberate bug, for each rule. */
+ * records the details of a broken rule (a mismatch) for the report. README.md names a mutant, a deliberate bug, for
+ * each rule. */
 #include "models/invariants/internal.h"
 
 #define SAME_STATE "%A and %a1 have the same state at entry %n0 of %Q"

@@ -8,7 +8,7 @@
  * The judge follows a message from its first publish until the producer has finished it. */
 #include "models/oracle/oracle_block.h"
 
-#define FOLLOWED (1U << REPLICAS_MAX) /* in client_view.confirms, beside the packed replicas: values cannot be 0 */
+#define FOLLOWED (1U << REPLICAS_MAX) /* in client_view.confirms, above the packed replicas: values cannot be 0 */
 /* Only to save time: the search for a message that waits in vain. */
 #define SEARCH_EVERY 16 /* messages, after as many first ones */
 #define SEARCH_DEPTH 4

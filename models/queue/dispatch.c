@@ -30,7 +30,7 @@
 
 /* ---- takers ---- */
 
-/* Slot, number and node. The two highest bits of the node share those of the number, which are equal in all consumers
+/* Slot, number and node. The node and the number share their two highest bits. These are equal in all consumers
  * of a connection but the one of basic.get. */
 static uint64_t taker_number(const struct consumer *consumer)
 {

@@ -460,7 +460,7 @@ struct tree_node *scale_apply(struct loading *loading, const struct tree_node *r
         misfit_report(&attempt, root, classes);
     else if (!rejected && !valid)
         problem_add(problems, node->at,
-                    "the other problems are those of the scaled system, which keeps only the first "
+                    "the other problems concern the scaled system, which keeps only the first "
                     "queues, partitions and clients");
     if (rejected || attempt.misfit != NULL)
         g_clear_pointer(&attempt.root, tree_free);

@@ -3,7 +3,7 @@
  *
  *     scale: {factor: 25, changes: {queues.events.partitions: [300, 12], ...}}
  *
- * A tree with this record is not scaled again, but its runs are still judged as those of a scaled system. */
+ * A tree with this record is not scaled again, but its runs are still judged as scaled runs. */
 #ifndef CRASHQ_SCENARIO_SCALE_H
 #define CRASHQ_SCENARIO_SCALE_H
 

@@ -41,7 +41,7 @@ struct demand {
     double workers, bytes_per_s;
 };
 
-/* The load of a consumer group. It adds the slots that the group needs to those of each dependency. */
+/* The load of a consumer group. It adds the slots that the group needs to each dependency's total. */
 static struct demand demand_of(const struct scenario *scenario, const struct scenario_consumer *consumer, double *slots)
 {
     struct demand demand = {0};
@@ -59,7 +59,7 @@ static struct demand demand_of(const struct scenario *scenario, const struct sce
     return demand;
 }
 
-/* The links of clients lose bandwidth with those of the nodes, although they carry as much as before. */
+/* Scaling narrows all links, although a client's link carries as much as before. */
 static bool link_is_narrow(const struct scenario *scenario, double bytes_per_s)
 {
     return scenario->bandwidth != 0 && bytes_per_s > (double)scenario->bandwidth / 2;

@@ -1,5 +1,5 @@
-/* In a simulation, a buffer has the size that the scenario gives it, or that of its counterpart in real systems, or no
- * limit at all. So no size that the user cannot see decides a result. docs/reference/limits.md lists them.
+/* In a simulation, a buffer has the size that the scenario gives it, or the size that real systems use, or no limit at
+ * all. So no size that the user cannot see decides a result. docs/reference/limits.md lists them.
  *
  * The model checker has small, fixed sizes, which a few messages can fill. Revision 1 of the simulator has fixed ones,
  * too. */

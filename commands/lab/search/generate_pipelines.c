@@ -61,7 +61,7 @@ const struct theme_range contested_claims[] = {
 };
 
 /* In a log, two members get the same job only in a rebalance, so a claim must outlast a session. The other ranges are
- * those of `contested_claims`. */
+ * the same as in `contested_claims`. */
 const struct theme_range log_claims[] = {
     {IN_CLUSTER, "partition-handling", "-"},           {IN_QUEUE, "kind", "log"},
     {IN_QUEUE, "replication", "2*-|passive"},          {IN_CONSUMER, "ack", "8*-|auto"},
@@ -71,7 +71,7 @@ const struct theme_range log_claims[] = {
 };
 
 /* Stages whose results are rejected, expire or wait for long, because the next queue is full, slow or away. The other
- * ranges are those of `pipelines`. */
+ * ranges come from `pipelines`. */
 const struct theme_range backpressure[] = {
     {IN_SCENARIO, "faults", "2*0|1"},
     {IN_DISK, "fsync", "-|2*exponential(<5..60>ms)"},

@@ -273,7 +273,7 @@ static const struct theme_range deaths[] = {
 };
 
 /* Leaders are deposed without a restart, and return while their publishes and dead letters have no answer. The other
- * ranges are those of `deaths`. */
+ * ranges come from `deaths`. */
 static const struct theme_range comebacks[] = {
     {IN_SCENARIO, "faults", "2*0|1"},
     {IN_CLUSTER, "nodes", "3"},
@@ -396,7 +396,7 @@ static const struct theme_range partial_cuts[] = {
 #define LEADER_STORM "2*kill|power-off|stop|disconnect", "2*leader of <queue>|random"
 
 /* Two groups of a log publish their results to one queue, whose consumer must not take them for duplicates. The other
- * ranges are those of `plain_log`. */
+ * ranges come from `plain_log`. */
 static const struct theme_range merging_groups[] = {
     {IN_SCENARIO, "duration", "<3..6>s"},
     {IN_SCENARIO, "queues", "2"},
@@ -417,7 +417,7 @@ static const struct theme_range merging_groups[] = {
 };
 
 /* A single stage gets a copy of each job from every replica, and has only its own window to recognise them. The other
- * ranges are those of `contested_claims`. */
+ * ranges come from `contested_claims`. */
 static const struct theme_range lone_stages[] = {
     {IN_SCENARIO, "queues", "2"},
     {IN_SCENARIO, "consumers", "2"},

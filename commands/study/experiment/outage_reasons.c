@@ -192,7 +192,7 @@ static const char *overload_reason(const struct scenario *scenario, const struct
 }
 
 /* Whether work was finished in most windows of the longest delivery stop. Work that the broker will deliver again does
- * not end a stop. With several queues or partitions, the work could be that of another one. */
+ * not end a stop. With several queues or partitions, the work could belong to another one. */
 static bool worked_during_stop(const struct scenario *scenario, const struct measures *measures)
 {
     if (measures->timeline == NULL || scenario->queue_count != 1 || scenario->has_logs)

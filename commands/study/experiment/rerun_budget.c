@@ -7,7 +7,7 @@
 
 enum {
     SPARE_PERCENT = 2,
-    EVENTS_LEAST = 100000, /* of a changed rerun, in addition to twice those of the run */
+    EVENTS_LEAST = 100000, /* of a changed rerun, in addition to twice the run's events */
 };
 
 /* A rerun can have more events than expected, for example because no node is down. A stopped one shows nothing. */

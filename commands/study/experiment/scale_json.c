@@ -4,7 +4,7 @@
 #include "analysis/result/json.h"
 #include "sim/scenario/scale.h"
 
-/* The backlog is that of one queue. */
+/* The backlog is measured per queue. */
 static bool row_multiplies(const struct scenario *scenario, enum score_id row)
 {
     if (row == SCORE_BACKLOG)

@@ -15,9 +15,9 @@ struct late_jobs { /* of one run */
 void late_jobs_visit(void *late_jobs, const struct job_summary *job); /* a job_visitor */
 /* Adds the jobs of the run. */
 void late_jobs_add(struct episode_cost *cost, const struct late_jobs *jobs);
-/* Adds those of the omitted part of a gap in which the service runs. */
+/* Adds the late jobs of the omitted part of a gap in which the service runs. */
 void late_jobs_add_cut(struct episode_cost *cost, const struct late_jobs *jobs, guint gap);
-/* Adds those of `cut_s` of omitted stalls, from two runs whose stalls differ by `step_s`. */
+/* Adds the late jobs of `cut_s` of omitted stalls, from two runs whose stalls differ by `step_s`. */
 void late_jobs_extrapolate(struct episode_cost *cost, const struct late_jobs *before, const struct late_jobs *after,
                            double step_s, double cut_s);
 

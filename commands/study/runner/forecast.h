@@ -28,7 +28,7 @@ struct cost { /* 0: it is small, still unknown, or was returned before */
 /* Returns the time of the whole command once it exceeds 30 s, and its memory once that exceeds half the machine's. */
 struct cost forecast_add(struct forecast *forecast, struct cost_sample sample);
 
-/* The share of a run's messages that are due in this period. With a rate curve, it differs from that of the time. */
+/* The share of a run's messages that are due in this period. With a rate curve, it differs from the share of time. */
 double load_share(const struct scenario *scenario, int64_t from_ns, int64_t until_ns);
 
 #endif

@@ -120,7 +120,7 @@ static void sessions_notify(struct simulator *sim)
     sim->sessions->told_unregistered = sim->sessions->unregistered;
 }
 
-/* An action has no room for all verdicts. It gets those of the first nodes, for the fingerprint. */
+/* An action has no room for all verdicts. It gets the first nodes' verdicts, for the fingerprint. */
 static void verdicts_give(struct simulator *sim, struct action *action)
 {
     struct sessions *sessions = sim->sessions;

@@ -89,7 +89,7 @@
   value: 38400B | 1920kB
   setup: [no-consumer]
   given: {cluster.alarm-check: 10ms}
-  why: 150 or 7,500 messages fit. Those of the next 10 ms get in before the check.
+  why: 150 or 7,500 messages fit. The messages of the next 10 ms get in before the check.
   expect: &fits-150-or-7500 {messages.acknowledged: 150..153 | 7500..7570}
 
 - key: queues.q.memory-per-message

@@ -144,7 +144,7 @@
   given: {queues.q.ttl: 1m}
   faults: &jump [{at: 3500ms, clock-jump: n1, by: +58s}]
   without: *no-fault
-  why: After the jump, the earlier messages expire at a true age of 2 s. At the end, those of the first 2 s have expired.
+  why: After the jump, the earlier messages expire at a true age of 2 s. At the end, the messages of the first 2 s have expired.
   expect: &first-half-expires {messages.expired: 200 +- 1% | 10000 +- 1%}
 
 - key: faults.1.by
