@@ -69,9 +69,10 @@ static gboolean group_reduce(const struct hunt *hunt, const struct group *group,
         return good;
     }
     const struct tree_node *fixed = hunt->swarm != NULL ? hunt->swarm->fixed : NULL;
+    unsigned flags = scenario_is_real(scenario) ? 0 : SHRINK_KEEP_DESIGN; /* a workload needs no consumers */
     struct shrunk *shrunk = drawn != NULL
                                 ? shrink_drawn(drawn, fixed, request->jobs, request->output.quiet)
-                                : shrink_run(scenario, group->first, FALSE, request->jobs, request->output.quiet);
+                                : shrink_run(scenario, group->first, flags, request->jobs, request->output.quiet);
     gboolean wanted = shrunk != NULL && !cli_interrupted();
     g_autofree char *text = wanted ? shrunk_write(shrunk, scenario->file, &inside, directory) : NULL;
     shrunk_free(shrunk);
@@ -543,7 +544,7 @@ static bool known_parse(const char *name, const char *text, void *member)
 static const char about[] =
     "Runs the scenario with many seeds, and groups the failures by cause. A cause is the failed property or\n"
     "expectation, together with the type of the last fault before it. Prints how many seeds failed for each cause,\n"
-    "and reduces the first to a short scenario, like 'crashq shrink'.\n"
+    "and reduces the first to a short scenario, like 'crashq shrink --keep-design'.\n"
     "To add random faults, use 'faults: [{chaos: {}}]'.\n"
     "\n"
     "With --swarm, each seed also randomizes the faults and keys that FILE omits: crashq hunt --swarm --for 60s\n"

@@ -11,6 +11,11 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
+struct shrink_options {
+    struct request request;
+    bool keep_design;
+};
+
 char *shrunk_write(struct shrunk *shrunk, const char *file, const struct output_options *output, const char *directory)
 {
     g_autofree char *yaml = tree_yaml(shrunk->tree);
@@ -35,11 +40,29 @@ char *shrunk_write(struct shrunk *shrunk, const char *file, const struct output_
     return text;
 }
 
+static void changes_say(const struct shrunk *shrunk, const struct request *request)
+{
+    if (shrunk->failure.loss != LOSS_UNKNOWN)
+        cli_say(stderr, "As in the original run, a message was lost %s.\n", loss_kinds[shrunk->failure.loss].words);
+    if (shrunk->failure.in_storm)
+        cli_say(stderr, "Like the original run, it ends in a retry storm.\n");
+    if (shrunk->removed->len == 0)
+        return;
+    g_autofree char *removed = names_words(shrunk->removed, G_MAXUINT);
+    g_autoptr(GString) line = g_string_new("crashq shrink");
+    command_add(line, "", request->input.files->pdata[0]);
+    cli_say(stderr, "removed  %s\n", removed);
+    cli_say(stderr, "warning  The design has changed, so do not test fixes on this scenario. Use: %s --keep-design\n",
+            line->str);
+}
+
 /* After an interrupt, the shortest scenario so far is printed, but not written. */
-static int shrink_scenario(const struct scenario *scenario, guint64 seed, const struct request *request,
+static int shrink_scenario(const struct scenario *scenario, guint64 seed, const struct shrink_options *options,
                            const char *directory)
 {
-    struct shrunk *shrunk = shrink_run(scenario, seed, TRUE, request->jobs, request->output.quiet);
+    const struct request *request = &options->request;
+    unsigned flags = SHRINK_FINDINGS | (options->keep_design ? SHRINK_KEEP_DESIGN : 0);
+    struct shrunk *shrunk = shrink_run(scenario, seed, flags, request->jobs, request->output.quiet);
     if (shrunk == NULL && !cli_interrupted())
         cli_say(stderr, "crashq: this run breaks neither a property nor an expectation: there is nothing to shrink\n");
     if (shrunk == NULL)
@@ -48,8 +71,8 @@ static int shrink_scenario(const struct scenario *scenario, guint64 seed, const 
                                               : shrunk_write(shrunk, scenario->file, &request->output, directory);
     if (text != NULL)
         cli_print(text);
-    if (text != NULL && shrunk->failure.loss != LOSS_UNKNOWN && !request->output.quiet)
-        cli_say(stderr, "As in the original run, a message was lost %s.\n", loss_kinds[shrunk->failure.loss].words);
+    if (text != NULL && !request->output.quiet)
+        changes_say(shrunk, request);
     if (text != NULL && !cli_interrupted() && !request->output.quiet)
         cli_say(stderr, "written  %s. See also: crashq trace %s\n", directory, directory);
     shrunk_free(shrunk);
@@ -67,8 +90,10 @@ static int change_report(const struct repro *repro, const struct scenario *scena
     return status;
 }
 
-static int shrink_stored(const struct repro *repro, const struct scenario *scenario, const struct request *request)
+static int shrink_stored(const struct repro *repro, const struct scenario *scenario,
+                         const struct shrink_options *options)
 {
+    const struct request *request = &options->request;
     if (repro->served) {
         cli_say(stderr, "crashq: a result of 'crashq serve' cannot be shrunk, because the program would react "
                         "differently to other faults. 'crashq trace' shows its events\n");
@@ -85,23 +110,24 @@ static int shrink_stored(const struct repro *repro, const struct scenario *scena
     if (status == EXIT_HELD && repro_is_foreign(repro))
         status = change_report(repro, scenario, request->output.quiet);
     if (status == EXIT_HELD)
-        status = shrink_scenario(scenario, repro->seed, request, directory);
+        status = shrink_scenario(scenario, repro->seed, options, directory);
     return cli_interrupted() ? EXIT_INTERRUPTED : status;
 }
 
 static int shrink_main(const void *parsed)
 {
-    const struct request *request = parsed;
+    const struct shrink_options *options = parsed;
+    const struct request *request = &options->request;
     int status = EXIT_USAGE;
     struct stored_run run = {0};
     if (request->input.files->len != 1)
-        cli_say(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest\n");
+        cli_say(stderr, "crashq: shrink takes one result. Try: crashq shrink out/latest --keep-design\n");
     else if (result_directory_available(request))
         status = stored_run_change(&run, request->input.files->pdata[0], request->input.sets);
     if (status == EXIT_HELD)
         status = real_readmit(&run.scenario, request->output.quiet);
     if (status == EXIT_HELD)
-        status = shrink_stored(run.repro, run.scenario, request);
+        status = shrink_stored(run.repro, run.scenario, options);
     stored_run_close(&run);
     return status;
 }
@@ -110,7 +136,10 @@ static const char about[] =
     "Reruns a saved failure, removing faults, nodes, clients and settings for as long as it still fails in the same\n"
     "way. The same property or expectation must fail, after the same type of fault. A lost message must still be\n"
     "lost through the same kind of event, such as an election. A late job must be late in the same way, and\n"
-    "an expectation that holds without the faults must still hold without them.\n"
+    "an expectation that holds without the faults must still hold without them. A retry storm stays a storm.\n"
+    "\n"
+    "To test a fix on the result, use --keep-design. Otherwise the result can be another system, such as one node\n"
+    "instead of three replicas. The command then lists the settings that it removed.\n"
     "\n"
     "On a real broker, it reduces only the faults, the times and a workload's operations. The budget is about 40\n"
     "runs without a built-in workload. With such a workload, it is about 60 on a cluster and 300 on a single\n"
@@ -118,14 +147,16 @@ static const char about[] =
     "\n"
     "Prints the reduced scenario, and saves the result in out/NAME-shrink-SEED for 'crashq trace' and 'replay'.";
 
-#define OPTIONS struct request
+#define OPTIONS struct shrink_options
 static const struct option_row rows[] = {
-    {ARGUMENTS("RESULT", input.files)},
-    OPTIONS_BROKER(input.sets),
-    OPTION_WORKLOAD(input.sets),
-    OPTION_JOBS(jobs),
-    OPTIONS_FOLDER(output),
-    {"quiet", NULL, "print only the reduced scenario", FLAG(output.quiet)},
+    {ARGUMENTS("RESULT", request.input.files)},
+    {"keep-design", NULL, "reduce only the faults, the load and the times, and keep all other settings",
+     FLAG(keep_design)},
+    OPTIONS_BROKER(request.input.sets),
+    OPTION_WORKLOAD(request.input.sets),
+    OPTION_JOBS(request.jobs),
+    OPTIONS_FOLDER(request.output),
+    {"quiet", NULL, "print only the reduced scenario", FLAG(request.output.quiet)},
 };
 
 const struct command command_shrink = {

@@ -10,6 +10,13 @@
 #include "commands/lab/search/search.h"
 #include "commands/study/runner/runner.h"
 
+/* ---- design.c ---- */
+
+/* The caller frees the tree. */
+struct tree_node *design_extract(const struct tree_node *scenario);
+/* The parts of `wanted` that the scenario lacks or has changed, such as "cluster.nodes=3" or "consumers" (char *). */
+GPtrArray *settings_missing(const struct tree_node *wanted, const struct scenario *scenario);
+
 /* ---- failure.c: finds why a run failed ---- */
 
 /* Whether a limit of the simulator has ended the run, so that its open messages mean nothing. */
@@ -30,7 +37,7 @@ struct shrinking {
     bool real;                     /* a real broker runs it, so runs are dear */
     guint64 real_runs_max;         /* ... of a workload, whose candidates get one seed; otherwise 0 */
     bool drawn;                    /* see shrink_drawn() */
-    const struct tree_node *fixed; /* ... or NULL */
+    const struct tree_node *fixed; /* the settings that each candidate keeps, or NULL */
     const struct profile *profile; /* which each candidate keeps; NULL: any */
     struct failure failure;
     const char *check_cause; /* instead of `failure`, if the scenario is that of a check */
@@ -39,7 +46,7 @@ struct shrinking {
     guint64 runs;
 };
 
-/* Sets `broke_ns`, `failure.needs_faults` and `failure.loss` from the run that is to be reduced. */
+/* Sets `broke_ns`, and the members of `failure` that a reduction keeps, from the run that is to be reduced. */
 void original_locate(struct shrinking *shrinking, const struct world_shape *shape, const struct run_result *result);
 /* NULL: the tree is not a valid scenario. */
 struct scenario *tree_load(const char *file, const struct tree_node *tree);

@@ -36,6 +36,7 @@ struct failure {
     /* Set only by a reduction, which keeps them: */
     enum loss_kind loss;
     bool needs_faults; /* the expectation does not fail without them */
+    bool in_storm;     /* the run of the failed expectation ends in a retry storm */
 };
 
 /* A shape for runs whose failures are wanted. Its oracle judges all properties after a violation, so the time of a loss
@@ -71,13 +72,18 @@ struct shrunk {
     struct tree_node *tree; /* the scenario; names of recorded traffic are relative to the original file */
     guint64 seed;
     struct failure failure;
-    guint64 runs; /* number of simulated runs */
+    guint64 runs;       /* number of simulated runs */
+    GPtrArray *removed; /* by shrink_run(): the settings of the design that are gone (char *) */
 };
 
-/* NULL: this run does not fail, or it was interrupted. With `findings`, properties that are not promised count as
- * failures. After an interrupt later on, the result is the shortest scenario so far. The result does not depend on
- * `jobs`. */
-struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolean findings, guint jobs, gboolean quiet);
+enum shrink_flag {
+    SHRINK_FINDINGS = 1,    /* properties that are not promised count as failures */
+    SHRINK_KEEP_DESIGN = 2, /* it reduces only the faults, the load and the times */
+};
+
+/* NULL: this run does not fail, or it was interrupted. After an interrupt later on, the result is the shortest scenario
+ * so far. The result does not depend on `jobs`. */
+struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, unsigned flags, guint jobs, gboolean quiet);
 /* The same for a scenario of the swarm or of rounds, with its seed. Its faults overlap, so the last one before the
  * failure is no part of the cause. The `fixed` keys, which can be NULL, stay. The result is also NULL if the run never
  * ends, and no shorter one that ends fails. */

@@ -418,10 +418,15 @@ static void real_reduce(struct shrinking *shrinking)
     defaults_remove(shrinking);
 }
 
-static void shrinking_reduce(struct shrinking *shrinking)
+static void all_defaults_remove(struct shrinking *shrinking)
 {
     while (defaults_remove(shrinking)) /* a mapping may have become empty */
         ;
+}
+
+/* The scenario has no defaults. */
+static void shrinking_reduce(struct shrinking *shrinking)
+{
     if (shrinking->real && !workload_reduce(shrinking))
         real_reduce(shrinking);
     if (shrinking->real)
@@ -460,7 +465,24 @@ static struct shrunk *shrunk_new(struct shrinking *shrinking)
     return shrunk;
 }
 
-struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolean findings, guint jobs, gboolean quiet)
+/* A design is compared with all its defaults, because some depend on other keys. The list of changes omits them. */
+static struct shrunk *written_reduce(struct shrinking *shrinking, bool keeps_design)
+{
+    struct tree_node *whole = design_extract(shrinking->tree);
+    shrinking->fixed = keeps_design ? whole : NULL;
+    all_defaults_remove(shrinking);
+    struct tree_node *written = design_extract(shrinking->tree);
+    shrinking_reduce(shrinking);
+    struct shrunk *shrunk = shrunk_new(shrinking);
+    struct scenario *reduced = tree_load(shrinking->file, shrunk->tree);
+    shrunk->removed = settings_missing(written, reduced);
+    scenario_free(reduced);
+    tree_free(written);
+    tree_free(whole);
+    return shrunk;
+}
+
+struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, unsigned flags, guint jobs, gboolean quiet)
 {
     struct shrinking shrinking = {.file = scenario->file, .seed = seed, .profile = scenario->profile, .runs = 1};
     struct world_shape *shape = failure_shape(scenario);
@@ -469,7 +491,7 @@ struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolea
     shrinking.real = scenario_is_real(scenario);
     shrinking.runner = runner_new(jobs, quiet);
     struct run_result *result = run_one(shape, seed, TRUE, &cut_ns);
-    if (result != NULL && failure_find(shape, result, findings, &shrinking.failure)) {
+    if (result != NULL && failure_find(shape, result, flags & SHRINK_FINDINGS, &shrinking.failure)) {
         shrinking.failure.is_late |= result->history != NULL && result->history->operations != NULL;
         shrinking.tree = tree_of_failure(scenario, &shrinking.failure);
         struct scenario *named = tree_load(scenario->file, shrinking.tree);
@@ -477,8 +499,7 @@ struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, gboolea
         scenario_free(named);
         original_locate(&shrinking, shape, result);
         shrinking.events = result->totals.events;
-        shrinking_reduce(&shrinking);
-        shrunk = shrunk_new(&shrinking);
+        shrunk = written_reduce(&shrinking, flags & SHRINK_KEEP_DESIGN);
         g_free(shrinking.explained);
     }
     progress_end(&shrinking.runner.progress);
@@ -512,11 +533,14 @@ static struct tree_node *tree_of_drawn(const struct scenario *scenario, const st
 /* Settings go while faults still recur, because such a scenario fails with many seeds. */
 static void drawn_reduce(struct shrinking *shrinking)
 {
-    drain_censoring(shrinking);
-    faults_thin(shrinking);
-    parts_remove(shrinking);
+    if (!shrinking->real) {
+        drain_censoring(shrinking);
+        faults_thin(shrinking);
+        parts_remove(shrinking);
+    }
     if (shrinking->endless)
         return;
+    all_defaults_remove(shrinking);
     shrinking_reduce(shrinking);
 }
 
@@ -534,7 +558,7 @@ struct shrunk *shrink_drawn(const struct scenario *scenario, const struct tree_n
         shrinking.endless = run_was_cut(shape, result);
         original_locate(&shrinking, shape, result);
         shrinking.events = shrinking.endless ? ENDLESS_EVENTS : result->totals.events;
-        (shrinking.real ? shrinking_reduce : drawn_reduce)(&shrinking);
+        drawn_reduce(&shrinking);
         shrunk = shrunk_new(&shrinking);
         g_free(shrinking.explained);
     }
@@ -596,5 +620,6 @@ void shrunk_free(struct shrunk *shrunk)
         return;
     failure_clear(&shrunk->failure);
     tree_free(shrunk->tree);
+    g_clear_pointer(&shrunk->removed, g_ptr_array_unref);
     g_free(shrunk);
 }

@@ -79,8 +79,14 @@ static enum loss_kind loss_locate(const struct shrinking *shrinking, const struc
     return loss.kind;
 }
 
+static bool run_has_storm(const struct run_result *result)
+{
+    return result_value(result, "storm.count") > 0;
+}
+
 void original_locate(struct shrinking *shrinking, const struct world_shape *shape, const struct run_result *result)
 {
+    shrinking->failure.in_storm = shrinking->failure.expectation != NULL && run_has_storm(result);
     shrinking->failure.needs_faults = failure_needs_faults(&shrinking->failure, shape, result);
     shrinking->broke_ns = shrinking->failure.broke_ns;
     if (!run_was_cut(shape, result))
@@ -93,6 +99,12 @@ static bool loss_repeats(const struct shrinking *shrinking, const struct world_s
 {
     enum loss_kind wanted = shrinking->failure.loss;
     return wanted == LOSS_UNKNOWN || loss_locate(shrinking, shape, result, broke_ns) == wanted;
+}
+
+/* Without this test, a retry storm would shrink to the few timeouts of its trigger. */
+static bool storm_repeats(const struct shrinking *shrinking, const struct run_result *result)
+{
+    return shrinking->failure.expectation == NULL || run_has_storm(result) == shrinking->failure.in_storm;
 }
 
 /* Without this test, a delay by a fault would shrink to an overload. */
@@ -121,6 +133,7 @@ static void *attempt_perform(void *context, const struct task *task)
     } else if (shape != NULL) {
         struct run_result *result = run_one_short(shape, batch->seeds[task->part], batch->events_max);
         attempt->repeats = result != NULL && cause_repeats(batch->shrinking, shape, result, &attempt->broke_ns) &&
+                           storm_repeats(batch->shrinking, result) &&
                            loss_repeats(batch->shrinking, shape, result, &attempt->broke_ns) &&
                            faults_stay_needed(batch->shrinking, shape, result);
         attempt->events = result != NULL ? result->totals.events : 0;
@@ -184,23 +197,11 @@ void candidate_take(struct shrinking *shrinking, struct tree_node *tree, const s
     shrinking->explained = scenario_explain(scenario, 1);
 }
 
-/* Whether `tree`, which has all defaults, has these values. The failure replaces some keys at the top. */
-static gboolean tree_keeps(const struct tree_node *tree, const struct tree_node *fixed, gboolean top)
+static bool candidate_is_allowed(const struct shrinking *shrinking, const struct scenario *scenario)
 {
-    static const char *const replaced[] = {"name", "description", "seed", "expect", NULL};
-    if (tree == NULL || tree->kind != fixed->kind)
-        return FALSE;
-    if (fixed->kind == TREE_TEXT)
-        return g_str_equal(tree->text, fixed->text);
-    gboolean keeps = fixed->kind == TREE_MAP || tree->items->len == fixed->items->len;
-    for (guint i = 0; keeps && fixed->kind == TREE_LIST && i < fixed->items->len; i++)
-        keeps = tree_keeps(tree->items->pdata[i], fixed->items->pdata[i], FALSE);
-    for (guint i = 0; keeps && fixed->kind == TREE_MAP && i < fixed->items->len; i += 2) {
-        const char *key = ((const struct tree_node *)fixed->items->pdata[i])->text;
-        keeps = (top && g_strv_contains(replaced, key)) ||
-                tree_keeps(tree_get(tree, key), fixed->items->pdata[i + 1], FALSE);
-    }
-    return keeps;
+    g_autoptr(GPtrArray) missing = shrinking->fixed != NULL ? settings_missing(shrinking->fixed, scenario) : NULL;
+    return (missing == NULL || missing->len == 0) &&
+           (shrinking->profile == NULL || scenario->profile == shrinking->profile);
 }
 
 int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
@@ -210,9 +211,7 @@ int candidates_try(struct shrinking *shrinking, GPtrArray *candidates)
     batch.seed_count = shrinking->check_cause != NULL ? 1 : seeds_choose(shrinking, batch.seeds);
     for (guint i = 0; i < candidates->len; i++) {
         struct scenario *scenario = tree_load(shrinking->file, candidates->pdata[i]);
-        if (scenario != NULL && shrinking->fixed != NULL && !tree_keeps(scenario->tree, shrinking->fixed, TRUE))
-            g_clear_pointer(&scenario, scenario_free);
-        if (scenario != NULL && shrinking->profile != NULL && scenario->profile != shrinking->profile)
+        if (scenario != NULL && !candidate_is_allowed(shrinking, scenario))
             g_clear_pointer(&scenario, scenario_free);
         struct world_shape *shape = scenario != NULL ? failure_shape(scenario) : NULL;
         bool is_spent = shrinking->runs >= MAX(shrinking->real_runs_max, REAL_RUNS_MAX);
