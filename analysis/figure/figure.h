@@ -27,10 +27,11 @@ struct drawing {
     GStrv measures;             /* paths from --measure; NULL: the default of the kind */
     GString *script;            /* for gnuplot: variables and data blocks */
     GString *table;             /* the numbers as CSV */
-    GString *caption;
-    GPtrArray *notes;                     /* receives the notes for the caption; may be NULL */
+    GString *caption;           /* see figure_method() */
+    guint methods;              /* its sentences on the method */
+    GPtrArray *notes;           /* receives the notes; may be NULL */
     GPtrArray *plotted;                   /* receives the path of each measure with an axis; may be NULL */
-    bool notes_moved;                     /* they do not also stand below the picture */
+    bool notes_moved;                     /* to the caption, instead of standing below the picture */
     const char *along, *panels, *against; /* of a sweep, as on the command line; NULL: the default */
     const char *fault;                    /* the failover figure shows only the rows with this fault; NULL: all */
     const char *layout;                   /* set by a kind that uses the file of another one in plots/ */
@@ -140,6 +141,7 @@ void axis_widen(struct axis *axis, double value);
 void axis_interval(struct axis *axis, const struct interval *interval);
 /* The difference of two bounds can have any value. It gets no mark, and axis_estimate() keeps no room for it. */
 bool interval_is_unknown(const struct interval *interval);
+#define UNKNOWN_RANGE ((struct value_range){.censored = 1, .at_least = -INFINITY, .at_most = INFINITY})
 void axis_estimate(struct axis *axis, const struct interval *interval);
 /* Appends a string with gnuplot commands for the axis x or y, and a line break. They define the function to_x() or
  * to_y(), which maps a value to its position. tick_x() or tick_y() returns the text to print for the text of a tick. */
@@ -201,11 +203,14 @@ void script_glyphs(GString *script);
 
 /* ---- footnotes.c ---- */
 
+enum { METHODS_MAX = 2 };
 #define NOTES_LABEL "notes" /* the label with this name replaces the notes, which go to the caption */
 /* A stored value does not have the cause of its own bound, so these words cover all causes. */
 #define BOUND_CAUSES "messages never arrived, or the measurement ended too early"
 /* Adds a sentence below the figure. Not between table_begin() and table_end(). */
 void figure_note(struct drawing *drawing, const char *format, ...) G_GNUC_PRINTF(2, 3);
+/* Adds a sentence on the method to the caption, which has room for two after the finding. A third becomes a note. */
+void figure_method(struct drawing *drawing, const char *format, ...) G_GNUC_PRINTF(2, 3);
 /* Adds to the caption what the values are, such as "Means of 8 runs ...". */
 void means_caption(struct drawing *drawing, const struct results *results, const char *const *paths, guint count);
 /* "a, b and c" with the user's labels. The caller frees it. */
@@ -227,9 +232,16 @@ bool faults_are_alike(struct json_object *entry, struct json_object *other);
 struct json_object *faults_most_common(const GPtrArray *entries);
 /* A sentence about the entries with other faults; `names` has one for each. The caller frees it. NULL: none has. */
 char *faults_difference(const struct drawing *drawing, const GPtrArray *entries, const GPtrArray *names);
-/* Adds it to a figure and its caption, because such a variant can seem better than it is. */
-void faults_note(struct drawing *drawing, const struct results *results);
-void scale_note(struct drawing *drawing, const struct results *results); /* only if a result is scaled */
+/* After drawing: notes on what makes the variants hard to compare, such as other faults. It needs `drawing->plotted`. */
+void caveats_note(struct drawing *drawing, const struct results *results);
+void deadlines_note(struct drawing *drawing, const char *path);
+
+/* ---- main_measures.c: whether different automatic deadlines can decide which variant is better ---- */
+
+bool deadlines_distort_pair(const struct result_variant *one, const struct result_variant *other, const char *path);
+bool deadlines_distort_any(const struct results *results, const char *path);
+
+/* ---- footnotes.c: marks that overlap ---- */
 
 /* The place of a mark in its panel, from 0 to 1, and the variant or line that it belongs to. */
 struct spot {
@@ -255,7 +267,7 @@ struct shown_run shown_run_of(const struct results *results, const struct result
 struct shown_run shown_run_typical(const struct results *results, const struct result_variant *variant);
 /* The run in the folder of the variant, for results of earlier releases that lack the details of the first seed. */
 struct shown_run shown_run_stored(const struct result_variant *variant);
-/* Names the seed in the figure and in its caption. `runs` has one for each variant. */
+/* Names the seed in the caption. `runs` has one for each variant. */
 void shown_runs_report(struct drawing *drawing, const struct results *results, const struct shown_run *runs);
 /* NAN: this run has no value of the measure. */
 double run_measure(const struct result_variant *variant, const char *path, guint64 seed);
@@ -362,7 +374,7 @@ const char *row_added_text(const struct csv_row *row, const char *name); /* NULL
 const char *marks_read(struct timeline_column *column, const struct csv_row *row);
 /* Adds what result.json records about the run of the column, after its rows were read. */
 void marks_complete(struct timeline_column *column, const struct results *results);
-/* Writes the lanes for plots/timeline.gp, and explains them in the caption. `ems` is the width of the figure, in units
+/* Writes the lanes for plots/timeline.gp, and explains them in notes. `ems` is the width of the figure, in units
  * of the size of its text. Returns the time that is as wide as this unit. */
 double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names, GArray *limits,
                     double time_max, double ems);

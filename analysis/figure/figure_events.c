@@ -209,8 +209,8 @@ int figure_availability(struct drawing *drawing, const struct results *results)
     script_number(drawing->script, lanes.axis.most);
     g_string_append(drawing->script, "\naxis = ");
     script_axis(drawing->script, 'x', &lanes.axis);
-    g_string_append_printf(drawing->caption, "Faults and outages.%s",
-                           lanes.proved ? " Each outage is marked with the fault that was shown to cause it." : "");
+    figure_method(drawing, "Faults and outages%s.",
+                  lanes.proved ? "; each outage is marked with the fault that was shown to cause it" : "");
     script_take(drawing->script, "head", g_strdup(figure_label(drawing, "available")));
     figure_note(drawing, "Right: share of the time without an outage.");
     shown_runs_report(drawing, results, runs);

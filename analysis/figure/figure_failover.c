@@ -352,8 +352,9 @@ static void failovers_script(struct failovers *failovers, bool named)
         figure_note(drawing, "Not reached before the run ended: %s.", list);
     if (failovers->crowded->len > 0)
         figure_note(drawing, "With %s, only the %d longest outages are stored.", crowded, OUTAGES_LISTED);
-    g_string_append(drawing->caption, "Bars: the outages after a fault, with the length of the longest one. Faults "
-                                      "whose outages overlap share a row. Marks: the end of each phase of a failover.");
+    figure_method(drawing,
+                  "Bars show the outages after a fault, with the length of the longest one, and marks show the "
+                  "end of each phase of a failover.");
 }
 
 /* A comparison stores the events of only one seed for all variants, which need not be a typical one. */

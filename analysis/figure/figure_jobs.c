@@ -91,8 +91,8 @@ int figure_jobs(struct drawing *drawing, const struct results *results)
     }
     stacks_script(&stacks, rows);
     if (sentence != NULL)
-        g_string_append_printf(drawing->caption, "%s ", sentence);
-    g_string_append(drawing->caption, "Mean time in each state, for the middle half of the jobs and for the slowest 1 "
-                                      "%. Open jobs count with their age, and failed jobs are left out.");
+        g_string_append(drawing->caption, sentence);
+    figure_method(drawing, "Mean time in each state, for the middle half of the jobs and for the slowest 1 %%.");
+    figure_method(drawing, "Open jobs count with their age, and failed jobs are left out.");
     return rows_check(drawing, rows->len, BARS_MAX);
 }

@@ -64,6 +64,7 @@ struct latencies {
     GString *curves;
     double share_max, runs;
     GArray *bins;                /* of the present variant */
+    double point;                /* ... and its place in a sweep, from 1; NAN: it has a file of its own */
     double total, gone, waiting; /* its messages; those that will never arrive; those that were open at the end */
     GArray *marks;               /* struct quantile: some points of each curve, or the percentiles without one */
     GArray *samples;             /* struct spot: latencies of the curves at equal distances of shares */
@@ -105,7 +106,8 @@ static const char *bin_read(void *context, const struct csv_row *row)
     struct bin bin = {row->numbers[HISTOGRAM_FROM], row->numbers[HISTOGRAM_TO], row->numbers[HISTOGRAM_COUNT],
                       row->numbers[HISTOGRAM_BOUNDS]};
     guint count = latencies->bins->len;
-    if (!g_str_equal(row->texts[HISTOGRAM_LATENCY], latencies->kind))
+    if (!g_str_equal(row->texts[HISTOGRAM_LATENCY], latencies->kind) ||
+        (!isnan(latencies->point) && row_added_number(row, "point") != latencies->point))
         return NULL;
     if (bin.from < 0 || bin.to < bin.from || bin.count <= 0)
         return "is not a latency range with a count above 0";
@@ -213,17 +215,18 @@ static void list_note(struct drawing *drawing, const char *lead, const GPtrArray
 
 static void caption_write(const struct latencies *latencies, guint without)
 {
-    GString *caption = latencies->drawing->caption;
+    struct drawing *drawing = latencies->drawing;
     if (latencies->runs == 0)
-        g_string_append(caption, "The result has no histogram of this latency, so there are no curves.");
+        figure_method(drawing, "The result has no histogram of this latency, so there are no curves.");
     else if (latencies->runs == 1)
-        g_string_append(caption, "Curves: all messages of 1 run.");
+        figure_method(drawing, "Curves: all messages of 1 run.");
     else /* their percentiles differ from the medians of the scorecard */
-        figure_note(latencies->drawing, "Curves: all messages of %.0f runs, so the tail comes from the worst runs.",
-                    latencies->runs);
+        figure_method(drawing, "Curves: all messages of %.0f runs, so the tail comes from the worst runs.",
+                      latencies->runs);
     if (without > 0)
-        g_string_append(caption, " Marks without a curve: per-run percentiles. They show the median across runs, with "
-                                 "a 95 % interval if there are at least 6.");
+        figure_method(drawing,
+                      "Marks without a curve: the median of each percentile across runs, with a 95 %% interval "
+                      "if there are at least 6.");
 }
 
 static bool row_has_marks(const struct latencies *latencies, guint row)
@@ -234,6 +237,24 @@ static bool row_has_marks(const struct latencies *latencies, guint row)
     return false;
 }
 
+/* The points of a sweep share one file. Returns the exit status. */
+static int bins_read(struct latencies *latencies, const struct results *results, const struct result_variant *variant)
+{
+    const char *directory = variant->directory;
+    struct json_object *entry = variant_entry(results, variant), *point;
+    g_array_set_size(latencies->bins, 0);
+    latencies->total = latencies->gone = latencies->waiting = 0;
+    latencies->point = NAN;
+    for (guint i = 0; (point = field_item(variant->result, "points", i)) != NULL; i++)
+        if (point == entry && results->directories->len == 1) {
+            directory = results->directories->pdata[0];
+            latencies->point = i + 1;
+        }
+    if (directory == NULL || !directory_has(directory, HISTOGRAMS_FILE))
+        return EXIT_HELD;
+    return stored_csv_read(directory, CRASHQ_FORMAT, &histograms_layout, bin_read, latencies);
+}
+
 /* Returns the exit status. */
 static int curves_write(struct latencies *latencies, const struct results *results)
 {
@@ -242,12 +263,7 @@ static int curves_write(struct latencies *latencies, const struct results *resul
     g_autoptr(GPtrArray) waiting = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < results->variants->len; i++) {
         const struct result_variant *variant = variant_at(results, i);
-        bool stored = variant->directory != NULL && directory_has(variant->directory, HISTOGRAMS_FILE);
-        g_array_set_size(latencies->bins, 0);
-        latencies->total = latencies->gone = latencies->waiting = 0;
-        int status = EXIT_HELD;
-        if (stored)
-            status = stored_csv_read(variant->directory, CRASHQ_FORMAT, &histograms_layout, bin_read, latencies);
+        int status = bins_read(latencies, results, variant);
         if (status != EXIT_HELD)
             return status;
         if (latencies->bins->len > 0)

@@ -117,9 +117,9 @@ int figure_live(struct drawing *drawing, const struct results *results)
     g_string_append_printf(drawing->script, "%sentry_count = 2\narray entry[2]\n", panels->str);
     script_take(drawing->script, "entry[1]", figure_phrase(drawing, "predicted"));
     script_take(drawing->script, "entry[2]", figure_phrase(drawing, measured));
-    g_string_append_printf(drawing->caption, "The simulation matched the real broker on %u of %u values. ", agreeing,
+    g_string_append_printf(drawing->caption, "The simulation matched the real broker on %u of %u values.", agreeing,
                            rows->len);
-    g_string_append(drawing->caption, "Medians. Lines span 5 to 95 % of the simulated seeds, and all real runs. Counts "
-                                      "that are 0 everywhere are left out.");
+    figure_method(drawing, "Medians, with lines that span 5 to 95 %% of the simulated seeds, and all real runs.");
+    figure_method(drawing, "Counts that are 0 everywhere are left out.");
     return EXIT_HELD;
 }

@@ -59,8 +59,8 @@ static int map_write(struct drawing *drawing, const struct swept *swept)
     script_names(drawing, "row", swept->lines);
     cells_write(drawing, swept, path);
     guint runs = (guint)results_seeds(swept->results);
-    g_string_append_printf(drawing->caption, "Each cell comes from %u run%s, and darker cells have higher values.",
-                           runs, plural_ending(runs));
+    figure_method(drawing, "Each cell comes from %u run%s, and darker cells have higher values.", runs,
+                  plural_ending(runs));
     return EXIT_HELD;
 }
 

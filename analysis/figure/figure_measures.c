@@ -51,6 +51,7 @@ struct difference {
     const char *path, *variant;
     struct interval interval;
     bool significant;
+    bool distorted; /* by different automatic deadlines */
 };
 
 static struct difference difference_find(const GArray *differences, const char *path, const char *variant)
@@ -71,13 +72,29 @@ static const struct result_variant *variant_find(const struct results *results, 
     return NULL;
 }
 
+static struct scorecard stored_card(struct json_object *comparison, const char *name)
+{
+    struct json_object *variant;
+    for (guint i = 0; (variant = field_item(comparison, "variants", i)) != NULL; i++)
+        if (field_is(variant, "name", name))
+            break;
+    return scorecard_read(variant);
+}
+
 static GArray *differences_read(struct json_object *comparison)
 {
     GArray *differences = g_array_new(FALSE, FALSE, sizeof(struct difference));
     struct json_object *entry;
     for (guint i = 0; (entry = field_item(comparison, "differences", i)) != NULL; i++) {
-        struct difference difference = {field_text(entry, "measure"), field_text(entry, "variant"),
-                                        field_interval(entry, "difference"), field_is(entry, "real", "true")};
+        struct difference difference = {.path = field_text(entry, "measure"),
+                                        .variant = field_text(entry, "variant"),
+                                        .interval = field_interval(entry, "difference")};
+        struct scorecard base = stored_card(comparison, field_text(entry, "to"));
+        struct scorecard own = stored_card(comparison, difference.variant);
+        difference.distorted = deadlines_distort(&base, &own, difference.path);
+        difference.significant = !difference.distorted && field_is(entry, "real", "true");
+        if (difference.distorted)
+            difference.interval.range = UNKNOWN_RANGE;
         g_array_append_val(differences, difference);
     }
     return differences;
@@ -95,6 +112,7 @@ static guint differences_rebase(GArray *differences, const struct results *resul
         struct swept_point pair = {.variant = variant_find(results, difference->variant),
                                    .base = variant_find(results, base)};
         p_values[i] = NAN;
+        difference->distorted = false; /* caveats_note() sees both variants */
         if (pair.variant != NULL)
             difference->interval = swept_difference(&pair, difference->path, &p_values[i]);
         tests += isnan(p_values[i]) ? 0 : 1;
@@ -125,13 +143,13 @@ static void compare_tell(struct drawing *drawing, const struct results *results,
 {
     g_autofree char *marks = g_strdup_printf(
         "Filled marks are significant after Holm's correction for all %.0f differences of the comparison.", tests);
-    const char *told = !isnan(tests) ? marks : "Filled marks are significant.";
-    bool single = results_seeds(results) == 1;
-    told = single ? "One run gives no interval, and no test of significance." : told;
-    drawing->bare = drawing->bare && !single;
-    g_string_append_printf(drawing->caption, "Paired differences%s. %s",
-                           single ? "" : " with uncorrected 95 % intervals", told);
-    figure_note(drawing, "%s", told);
+    if (results_seeds(results) == 1) {
+        drawing->bare = false;
+        figure_method(drawing, "Paired differences of one run, which gives no interval and no test of significance.");
+        return;
+    }
+    figure_method(drawing, "Paired differences with uncorrected 95 %% intervals.");
+    figure_note(drawing, "%s", !isnan(tests) ? marks : "Filled marks are significant.");
 }
 
 static struct axis differences_axis(const GArray *differences, const char *path, const GPtrArray *names)
@@ -227,6 +245,8 @@ int figure_compare(struct drawing *drawing, const struct results *results)
                                        .base = variant_find(results, base)};
             g_autofree char *position = g_strdup_printf("%u %u", i + 1, row + 1);
             run_dots_add_paired(&dots, position, &pair, chosen->pdata[i], &axis);
+            if (difference_find(differences, chosen->pdata[i], names->pdata[row]).distorted)
+                deadlines_note(drawing, chosen->pdata[i]);
         }
         panel_axis(drawing, i, panels, chosen->pdata[i], &axis);
         missing_note(drawing, results, chosen->pdata[i]);
@@ -329,11 +349,9 @@ int figure_seeds(struct drawing *drawing, const struct results *results)
         seeds_panel(drawing, results, i, paths->pdata[i]);
     table_end(drawing);
     seeds_centres(drawing, results, paths, panels);
-    const char *marks = results_seeds(results) > 1
-                            ? "One dot per seed. Black: mean (median for percentiles) with its 95 % interval."
-                            : "Each value comes from one run, so it has no interval.";
-    g_string_append(drawing->caption, marks);
-    figure_note(drawing, "%s", marks);
+    means_caption(drawing, results, (const char **)paths->pdata, panels);
+    if (results_seeds(results) > 1)
+        figure_note(drawing, "One dot per seed, and the estimate in black.");
     limits_note(drawing, limits);
     return EXIT_HELD;
 }

@@ -162,7 +162,7 @@ int figure_nines(struct drawing *drawing, const struct results *results)
     drawing->bounded = false; /* the usual note names other causes */
     if (all > count)
         figure_note(drawing, "The plot shows the first %u of %u estimates.", count, all);
-    g_string_append(drawing->caption, "The lower availability of publishing and delivery, with 95 % intervals. Each "
-                                      "further nine is a tenth of the downtime.");
+    figure_method(drawing, "The lower availability of publishing and delivery, with 95 %% intervals.");
+    figure_method(drawing, "Each further nine is a tenth of the downtime.");
     return EXIT_HELD;
 }

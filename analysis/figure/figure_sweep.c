@@ -46,20 +46,17 @@ static char *base_name(const struct swept *swept)
 
 static void caption_write(struct drawing *drawing, const struct swept *swept, const char *const *paths, guint count)
 {
-    static const char holm[] = "Filled marks are significant after Holm's correction for this figure.";
     g_autofree char *facets = swept_role_words(swept, SWEPT_FACET);
     g_autofree char *base = swept->against_value != NULL ? base_name(swept) : NULL;
     if (base != NULL)
-        g_string_append_printf(drawing->caption, "Differences to %s, seed by seed. ", base);
-    if (*facets != '\0')
-        g_string_append_printf(drawing->caption, "The panels differ in %s. ", facets);
+        figure_method(drawing, "Differences to %s, seed by seed.", base);
     means_caption(drawing, swept->results, paths, count);
+    if (*facets != '\0')
+        figure_method(drawing, "The panels differ in %s.", facets);
     if (results_seeds(swept->results) == 1) {
         drawing->bare = false;
-        figure_note(drawing, "Each value comes from one run, so it has no interval.");
     } else if (base != NULL) {
-        g_string_append_printf(drawing->caption, " %s", holm);
-        figure_note(drawing, "%s", holm);
+        figure_note(drawing, "Filled marks are significant after Holm's correction for this figure.");
         if (swept->numeric && swept->lines->len > 1U + (swept->roles[swept->against] == SWEPT_LINE))
             figure_note(drawing, "Markers for the same value are offset sideways.");
     }
@@ -259,7 +256,9 @@ static int sweep_write(struct drawing *drawing, const struct swept *swept, const
         point_write(drawing, swept, point);
         table_text(drawing, paths->pdata[i / points]);
         table_estimate(drawing, &intervals[i]);
-        unknown = unknown || interval_is_unknown(&intervals[i]);
+        unknown =
+            unknown || (interval_is_unknown(&intervals[i]) &&
+                        !(paired && deadlines_distort_pair(point->variant, point->base, paths->pdata[i / points])));
         if (paired)
             table_number(drawing, p_values[i] < 1 - REPORT_CONFIDENCE);
         else

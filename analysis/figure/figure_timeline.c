@@ -186,12 +186,12 @@ int figure_timeline(struct drawing *drawing, const struct results *results)
     }
     g_autoptr(GArray) limits = limits_read(results);
     script_styles(drawing, results, names);
-    timeline_script(drawing, columns, names, limits);
-    table_points(drawing->table, columns);
     g_autofree struct shown_run *runs = g_new0(struct shown_run, results->variants->len + 1);
     for (guint i = 0; i < results->variants->len; i++)
         runs[i] = shown_run_typical(results, variant_at(results, i));
     shown_runs_report(drawing, results, runs);
+    timeline_script(drawing, columns, names, limits);
+    table_points(drawing->table, columns);
     limits_note(drawing, limits);
     return EXIT_HELD;
 }

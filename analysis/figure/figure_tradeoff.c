@@ -221,8 +221,7 @@ int figure_tradeoff(struct drawing *drawing, const struct results *results)
     g_autoptr(GArray) limits = limits_read(results);
     means_caption(drawing, results, (const char **)paths->pdata, paths->len);
     if (g_ptr_array_find_with_equal_func(paths, score_rows[SCORE_FRAMES].path, g_str_equal, NULL))
-        g_string_append(drawing->caption, " " FRAMES_DEFINITION);
-    figure_note(drawing, "%s", drawing->caption->str);
+        figure_note(drawing, FRAMES_DEFINITION);
     if (!price_lead(drawing, results, paths) || paths->len < 2 || !points_draw(drawing, results, paths, limits))
         rows_draw(drawing, results, paths, limits);
     tradeoff_table_write(drawing, results, paths);

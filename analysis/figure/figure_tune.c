@@ -176,10 +176,9 @@ int figure_tune(struct drawing *drawing, const struct results *results)
     script_axis(drawing->script, 'x', &ranking.axis);
     if (count > CANDIDATES_MAX)
         figure_note(drawing, "The plot shows the first %d of %u candidates.", CANDIDATES_MAX, count);
-    g_string_append_printf(drawing->caption,
-                           "Candidates on the search seeds, best first; %s is better. Means (medians for percentiles) "
-                           "of %s%s runs, with 95 %% intervals.%s",
-                           field_is(result, "tune.goal", "maximize") ? "more" : "less", dropped ? "up to " : "",
-                           field_text(result, "runs"), dropped ? " Dropped candidates had fewer runs." : "");
+    figure_method(drawing, "Candidates on the search seeds, best first; %s is better.",
+                  field_is(result, "tune.goal", "maximize") ? "more" : "less");
+    figure_method(drawing, "Means (medians for percentiles) of %s runs%s, with 95 %% intervals.",
+                  field_text(result, "runs"), dropped ? ", or fewer for dropped candidates" : "");
     return status;
 }

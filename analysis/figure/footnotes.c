@@ -1,12 +1,11 @@
-/* Writes the footnotes and caption sentences that keep a figure from misleading: a compared configuration (variant)
- * lacks a value, ended with unfinished messages, or met other faults. By default the notes are in the picture, because
- * a caption does not travel with the file. It also sizes point symbols (spots) so that overlapping ones stay
- * visible. */
+/* Writes the words around a figure, each in one place. The caption has the method. The notes explain symbols, and keep
+ * a figure from misleading: a compared configuration (variant) lacks a value, ended with unfinished messages, or met
+ * other faults. They are in the picture, because a caption does not travel with the file. This file also sizes point
+ * symbols (spots) so that overlapping ones stay visible. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"
 #include "analysis/measures/comparison.h"
-#include "analysis/result/score_ranking.h"
 #include "analysis/text/severity.h"
 
 void figure_note(struct drawing *drawing, const char *format, ...)
@@ -17,8 +16,22 @@ void figure_note(struct drawing *drawing, const char *format, ...)
     va_end(arguments);
     if (drawing->notes != NULL)
         text_index(drawing->notes, text);
-    if (!drawing->notes_moved)
-        script_string(g_string_append(drawing->script, "note = (note eq \"\" ? \"\" : note.\" \")."), text);
+    g_autoptr(GString) line = g_string_new("note = (note eq \"\" ? \"\" : note.\" \").");
+    script_string(line, text);
+    if (!drawing->notes_moved && strstr(drawing->script->str, line->str) == NULL)
+        g_string_append(drawing->script, line->str);
+}
+
+void figure_method(struct drawing *drawing, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    g_autofree char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    if (drawing->methods++ < METHODS_MAX)
+        g_string_append_printf(drawing->caption, "%s%s", drawing->caption->len > 0 ? " " : "", text);
+    else
+        figure_note(drawing, "%s", text);
 }
 
 void means_caption(struct drawing *drawing, const struct results *results, const char *const *paths, guint count)
@@ -27,14 +40,10 @@ void means_caption(struct drawing *drawing, const struct results *results, const
     for (guint i = 0; i < count; i++)
         medians += comparison_interval_of(paths[i], &(double){0}, 1).of_median;
     if (runs > 1)
-        g_string_append_printf(drawing->caption, "%s of %zu runs%s, with 95 %% intervals.",
-                               medians == count ? "Medians" : "Means", runs,
-                               medians > 0 && medians < count ? " (medians for percentiles)" : "");
+        figure_method(drawing, "%s of %zu runs%s, with 95 %% intervals.", medians == count ? "Medians" : "Means", runs,
+                      medians > 0 && medians < count ? " (medians for percentiles)" : "");
     else
-        g_string_append(drawing->caption, "Each value comes from one run, so it has no interval.");
-    g_autofree char *faults = results->directories->len == 1 ? shared_setup_words(results->trees->pdata[0]) : NULL;
-    if (faults != NULL && *faults != '\0')
-        g_string_append_printf(drawing->caption, " %s", faults);
+        figure_method(drawing, "Each value comes from one run, so it has no interval.");
 }
 
 char *figure_list(const struct drawing *drawing, const GPtrArray *names)
@@ -175,7 +184,8 @@ char *faults_difference(const struct drawing *drawing, const GPtrArray *entries,
                            usual->len > 1 ? "the other variants" : figure_label(drawing, usual->pdata[0]));
 }
 
-void faults_note(struct drawing *drawing, const struct results *results)
+/* Such a variant can seem better than it is. */
+static void faults_note(struct drawing *drawing, const struct results *results)
 {
     g_autoptr(GPtrArray) entries = g_ptr_array_new(), names = g_ptr_array_new();
     struct json_object *point;
@@ -190,13 +200,11 @@ void faults_note(struct drawing *drawing, const struct results *results)
             g_ptr_array_add(names, shown->pdata[at]);
         }
     g_autofree char *text = faults_difference(drawing, entries, names);
-    if (text == NULL)
-        return;
-    figure_note(drawing, "%s", text);
-    g_string_append_printf(drawing->caption, " %s", text);
+    if (text != NULL)
+        figure_note(drawing, "%s", text);
 }
 
-void scale_note(struct drawing *drawing, const struct results *results)
+static void scale_note(struct drawing *drawing, const struct results *results)
 {
     bool scaled = false;
     for (guint i = 0; i < results->trees->len; i++) {
@@ -207,6 +215,21 @@ void scale_note(struct drawing *drawing, const struct results *results)
     }
     if (scaled)
         figure_note(drawing, "With --scale, counts and rates are those of the simulated part.");
+}
+
+void deadlines_note(struct drawing *drawing, const char *path)
+{
+    g_autofree char *words = measure_words(drawing, path);
+    figure_note(drawing, "Not comparable, because the automatic deadlines differ: %s.", words);
+}
+
+void caveats_note(struct drawing *drawing, const struct results *results)
+{
+    faults_note(drawing, results);
+    scale_note(drawing, results);
+    for (guint i = 0; i < drawing->plotted->len; i++)
+        if (deadlines_distort_any(results, drawing->plotted->pdata[i]))
+            deadlines_note(drawing, drawing->plotted->pdata[i]);
 }
 
 double spot_size(struct drawing *drawing, const GArray *spots, guint index)

@@ -91,6 +91,39 @@ static struct scorecard *cards_make(const struct results *results)
     return cards;
 }
 
+static double automatic_deadline(const struct result_variant *variant)
+{
+    return result_interval(variant, score_rows[SCORE_OUTAGE_DEADLINE].path).centre;
+}
+
+bool deadlines_distort_pair(const struct result_variant *one, const struct result_variant *other, const char *path)
+{
+    if (!(fabs(automatic_deadline(one) - automatic_deadline(other)) > 0))
+        return false;
+    struct scorecard cards[2] = {0};
+    for (enum score_id row = 0; row < SCORE_ROWS; row++) {
+        cards[0].scores[row] = variant_score(one, score_rows[row].path);
+        cards[1].scores[row] = variant_score(other, score_rows[row].path);
+    }
+    return deadlines_distort(&cards[0], &cards[1], path);
+}
+
+/* A variant whose deadline differs from any other also differs from the shortest or the longest. */
+bool deadlines_distort_any(const struct results *results, const char *path)
+{
+    const struct result_variant *shortest = NULL, *longest = NULL;
+    for (guint i = 0; i < results->variants->len; i++) {
+        const struct result_variant *variant = variant_at(results, i);
+        shortest = i == 0 || automatic_deadline(variant) < automatic_deadline(shortest) ? variant : shortest;
+        longest = i == 0 || automatic_deadline(variant) > automatic_deadline(longest) ? variant : longest;
+    }
+    for (guint i = 0; i < results->variants->len; i++)
+        if (deadlines_distort_pair(variant_at(results, i), shortest, path) ||
+            deadlines_distort_pair(variant_at(results, i), longest, path))
+            return true;
+    return false;
+}
+
 GPtrArray *question_paths(const struct drawing *drawing, const struct results *results)
 {
     GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);

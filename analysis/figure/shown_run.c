@@ -56,11 +56,8 @@ static void standing_report(struct drawing *drawing, const struct result_variant
     if (lost.hits == 0 || lost.hits == (double)lost.value.count)
         return;
     g_autofree char *of = g_strconcat(named ? " of " : "", named ? figure_label(drawing, variant->label) : "", NULL);
-    g_autofree char *text =
-        g_strdup_printf("Messages were lost in %.0f of the %zu runs%s, %s this one.", lost.hits, lost.value.count, of,
-                        run_measure(variant, path, seed) > 0 ? "including" : "but not in");
-    figure_note(drawing, "%s", text);
-    g_string_append_printf(drawing->caption, " %s", text);
+    figure_note(drawing, "Messages were lost in %.0f of the %zu runs%s, %s this one.", lost.hits, lost.value.count, of,
+                run_measure(variant, path, seed) > 0 ? "including" : "but not in");
 }
 
 void shown_runs_report(struct drawing *drawing, const struct results *results, const struct shown_run *runs)
@@ -79,11 +76,11 @@ void shown_runs_report(struct drawing *drawing, const struct results *results, c
                         : results->comparisons->len == 0 ? NULL
                                                          : figure_label(drawing, variant_at(results, 0)->label);
     g_autofree char *of = g_strconcat(whose != NULL ? " of " : "", whose, NULL);
-    g_autofree char *text = differ ? g_strdup_printf("Not comparable, because the seeds differ: %s.", list)
-                                   : g_strdup_printf("One run%s, with seed %" G_GUINT64_FORMAT "%s.", of, runs->seed,
-                                                     runs->typical ? " as the most typical" : "");
-    figure_note(drawing, "%s", text);
-    g_string_append_printf(drawing->caption, " %s", text);
+    if (differ)
+        figure_note(drawing, "Not comparable, because the seeds differ: %s.", list);
+    else
+        figure_method(drawing, "One run%s, with seed %" G_GUINT64_FORMAT "%s.", of, runs->seed,
+                      runs->typical ? " as the most typical" : "");
     g_autoptr(GPtrArray) unconfirmed = g_ptr_array_new();
     for (guint i = 0; i < results->variants->len; i++) {
         standing_report(drawing, variant_at(results, i), runs[i].seed, each->len > 1);

@@ -248,6 +248,7 @@ GArray *swept_run_differences(const struct swept_point *point, const char *path)
     const GArray *base = point->base != NULL ? g_hash_table_lookup(point->base->measures, path) : NULL;
     g_autoptr(GHashTable) by_seed = g_hash_table_new(g_int64_hash, g_int64_equal);
     GArray *differences = g_array_new(FALSE, FALSE, sizeof(struct measure));
+    bool distorted = base != NULL && deadlines_distort_pair(point->variant, point->base, path);
     for (guint i = 0; base != NULL && i < base->len; i++) {
         struct run_value *run = &g_array_index(base, struct run_value, i);
         g_hash_table_insert(by_seed, &run->seed, run);
@@ -262,6 +263,8 @@ GArray *swept_run_differences(const struct swept_point *point, const char *path)
         struct measure difference = measure_less(value, less);
         if (point->base == point->variant) /* 0, wherever a cut value lies */
             difference.range.censored = 0;
+        if (distorted)
+            difference.range = UNKNOWN_RANGE;
         g_array_append_val(differences, difference);
     }
     return differences;

@@ -331,6 +331,16 @@ static void legend_write(struct drawing *drawing, const GPtrArray *names, bool r
     g_string_append_printf(drawing->script, "variants = %u; rates = %d\n", names->len, rates);
 }
 
+static void method_write(struct drawing *drawing, const GPtrArray *columns, double window_s)
+{
+    double load_end = 0;
+    for (guint i = 0; i < columns->len; i++)
+        load_end = fmax(load_end, ((const struct timeline_column *)columns->pdata[i])->load_end);
+    g_autofree char *window = value_words(MEASURE_SECONDS, window_s), *end = value_words(MEASURE_SECONDS, load_end);
+    figure_method(drawing, "Faults are shaded, and the curves have a value for each window of %s%s%s.", window,
+                  load_end > 0 ? "; the load ends at " : "", load_end > 0 ? end : "");
+}
+
 void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GPtrArray *names, GArray *limits)
 {
     GString *script = drawing->script;
@@ -358,8 +368,7 @@ void timeline_script(struct drawing *drawing, const GPtrArray *columns, const GP
             panel_write(&curves, &panels[panel], ++position, count == 1);
     g_string_append_printf(script, "$curves << END_OF_DATA\n%sEND_OF_DATA\n", points->str);
     g_string_append_printf(script, "$spots << END_OF_DATA\n0 0 1 0 1 0\n%sEND_OF_DATA\n", marks->str);
-    g_autofree char *window = value_words(MEASURE_SECONDS, curves.window);
-    g_string_append_printf(drawing->caption, " The curves have a value for each window of %s.", window);
+    method_write(drawing, columns, curves.window);
     if (chosen % (1U << PANEL_WAITING) >= 1U << PANEL_P50)
         figure_note(drawing, "Each latency is plotted at the time when the wait ended.");
     if (curves.limited)

@@ -326,33 +326,26 @@ static bool columns_ran_late(const GPtrArray *columns, double visible_s)
     return false;
 }
 
-static void caption_write(GString *caption, const GPtrArray *columns, guint shown)
+static void lanes_note(struct drawing *drawing, const GPtrArray *columns, guint shown)
 {
     guint older = 0, without_outages = 0;
-    double load_end = 0;
     for (guint i = 0; i < columns->len; i++) {
         const struct timeline_column *column = columns->pdata[i];
         older += column->older;
         without_outages += !lane_is_recorded(column, LANE_PUBLISH);
-        load_end = fmax(load_end, column->load_end);
     }
-    g_string_append(caption, "The time with any fault is shaded.");
     if (shown != 0)
-        g_string_append(caption, " A lane shows only the variants that had its events; a mark is the first event of a "
-                                 "window. At the right: the number of events, or the longest outage.");
+        figure_note(drawing, "Right: the number of events, or the longest outage.");
     if (older > 0)
-        g_string_append_printf(
-            caption,
-            " %s not record when messages were lost, rejected or delivered, so the plot cannot mark them. It shows "
+        figure_note(
+            drawing,
+            "%s not record when messages were lost, rejected or delivered, so the plot cannot mark them. It shows "
             "processed messages%s.",
             older == columns->len ? "This result of an earlier release does" : "The results of an earlier release do",
             without_outages == older ? "; the outages and elections of this seed are not recorded either"
                                      : ", outages rounded to windows, and only the elections of failovers");
     if (columns_lack_outages(columns))
-        g_string_append_printf(caption, " The result keeps only the %d longest outages of each kind.", OUTAGES_LISTED);
-    g_autofree char *late = value_words(MEASURE_SECONDS, load_end);
-    if (load_end > 0)
-        g_string_append_printf(caption, " The load ends at %s.", late);
+        figure_note(drawing, "The result keeps only the %d longest outages of each kind.", OUTAGES_LISTED);
 }
 
 /* The room for the names of the lanes and for the ticks. A narrow figure wraps the names. */
@@ -381,7 +374,7 @@ double lanes_script(struct drawing *drawing, const GPtrArray *columns, const GPt
         hidden &= ~((guint)column->unprocessed << LANE_UNPROCESSED);
     }
     occurred &= ~hidden;
-    caption_write(drawing->caption, columns, occurred);
+    lanes_note(drawing, columns, occurred);
     if ((occurred & (1u << LANE_LOST | 1u << LANE_UNPROCESSED)) != 0)
         figure_note(drawing, "Lost messages are marked when they were published.");
     if (columns_ran_late(columns, time_max / 200))

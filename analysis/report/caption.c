@@ -1,13 +1,11 @@
-/* The finding in a caption uses the summary's sentences. They are chosen again from the variants and measures in the
- * plot, so the reader can check them against it. A measure that the summary says nothing about gets its range. */
+/* The finding in a caption is one of the summary's sentences. It is chosen again from the variants and measures in the
+ * plot, so the reader can check it there. A measure that the summary says nothing about gets its range. */
 #include "analysis/report/report.h"
 
 #include <math.h>
 
 #include "analysis/figure/figure.h"
 #include "analysis/report/claim_text.h"
-
-enum { FINDINGS_MAX = 2 };
 
 /* Empty unless they belong to one comparison or sweep. The caller frees the array. */
 static GPtrArray *plotted_entries(const struct results *results)
@@ -60,16 +58,18 @@ static GArray *claims_about(struct grid grid, GPtrArray *paths)
     return claims;
 }
 
-/* The sentences name variants and settings as the legend and the axes do. */
+/* The sentences name variants and settings as the legend and the axes do. `in_page` omits those of the summary. */
 static void plotted_claims_add(struct report *report, const struct drawing *drawing, const struct results *results,
-                               GPtrArray *paths)
+                               GPtrArray *paths, bool in_page)
 {
     g_autoptr(GPtrArray) entries = plotted_entries(results);
     if (entries->len < 2)
         return;
     struct compared_entries compared = compared_entries_read(entries);
+    if (in_page)
+        g_array_set_size(compared.claims, MIN(compared.claims->len, SENTENCES_MAX));
     claims_keep(compared.claims, &compared.grid, paths);
-    if (compared.claims->len == 0) {
+    if (in_page || compared.claims->len == 0) {
         g_array_unref(compared.claims);
         compared.claims = claims_about(compared.grid, paths);
     }
@@ -80,7 +80,7 @@ static void plotted_claims_add(struct report *report, const struct drawing *draw
     }
     for (guint i = 0; i < entries->len; i++)
         compared.grid.values[i * compared.grid.axes] = figure_label(drawing, grid_value(&compared.grid, i, 0));
-    claims_add(report, &compared, MIN(compared.claims->len, FINDINGS_MAX));
+    claims_add(report, &compared, compared.claims->len);
     compared_entries_clear(&compared);
 }
 
@@ -117,7 +117,7 @@ static void range_add(struct report *report, const struct drawing *drawing, cons
             falls = false;
         }
     }
-    if (lowest == NULL || highest == NULL)
+    if (lowest == NULL || highest == NULL || deadlines_distort_any(results, path))
         return;
     enum measure_unit unit = measure_unit_at(path);
     g_autofree char *noun = score_row_at(path) != NULL ? measure_noun(path) : measure_words(drawing, path);
@@ -133,7 +133,8 @@ static void range_add(struct report *report, const struct drawing *drawing, cons
                    results->variants->len > 1 && variants_all_have(results, path) ? " in every case" : "");
 }
 
-bool figure_shows_whole_result(const struct figure_kind *kind, const struct results *results)
+/* True for the default plot of one run, a tuning or a yearly estimate. */
+static bool shows_whole_result(const struct figure_kind *kind, const struct results *results)
 {
     struct json_object *result = results->trees->pdata[0];
     return (kind->draw == figure_timeline || kind->draw == figure_tune || kind->draw == figure_nines) &&
@@ -141,16 +142,41 @@ bool figure_shows_whole_result(const struct figure_kind *kind, const struct resu
            field(result, "verdict") != NULL && field(result, "program") == NULL;
 }
 
-char *report_finding(const struct report *report)
+static char *summary_finding(const struct results *results)
 {
-    g_auto(GStrv) statements = report_statements(report, false);
-    return statements[0] != NULL ? g_strconcat(statements[0], " ", NULL) : g_strdup("");
+    struct report *report = report_read(results->directories->pdata[0], (struct page_wishes){0}, &(int){0});
+    g_auto(GStrv) statements = report != NULL ? report_statements(report, false) : NULL;
+    g_clear_pointer(&report, report_free);
+    return statements != NULL ? g_strdup(statements[0]) : NULL;
 }
 
-char *caption_finding(const struct drawing *drawing, const struct figure_kind *kind, const struct results *results)
+static bool page_has(const struct report *page, const char *text)
 {
+    for (guint i = 0; page != NULL && i < page->blocks->len; i++) {
+        const struct page_block *block = page->blocks->pdata[i];
+        if ((block->kind == BLOCK_ANSWER || block->kind == BLOCK_FIGURE) && strstr(block->text, text) != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* A plot of one run or of pooled messages shows other values than the sentence has. */
+static const char *scope_words(const struct figure_kind *kind, const struct results *results)
+{
+    bool pooled = kind->draw == figure_latency || kind->draw == figure_cdf;
+    return results_seeds(results) <= 1 ? ""
+           : pooled                    ? " (medians over the runs)"
+           : kind->runs                ? " (over all runs)"
+                                       : "";
+}
+
+char *caption_finding(const struct drawing *drawing, const struct figure_kind *kind, const struct results *results,
+                      const struct report *page)
+{
+    if (drawing->measures == NULL && shows_whole_result(kind, results))
+        return page == NULL ? summary_finding(results) : NULL;
     if (kind->runs && (results->variants->len < 2 || kind->draw == figure_live))
-        return g_strdup("");
+        return NULL;
     struct report *report = report_new();
     g_autoptr(GPtrArray) paths = g_ptr_array_new();
     if (kind->runs) { /* it draws the outages of one run for each variant */
@@ -159,16 +185,15 @@ char *caption_finding(const struct drawing *drawing, const struct figure_kind *k
     } else {
         g_ptr_array_extend(paths, drawing->plotted, NULL, NULL);
     }
-    plotted_claims_add(report, drawing, results, paths);
-    for (guint i = 0; i < paths->len && report->blocks->len < FINDINGS_MAX; i++)
+    plotted_claims_add(report, drawing, results, paths, page != NULL);
+    for (guint i = 0; i < paths->len; i++)
         range_add(report, drawing, results, paths->pdata[i]);
-    GString *text = g_string_new(NULL);
-    for (guint i = 0; i < report->blocks->len; i++)
-        g_string_append_printf(text, "%s ", ((const struct page_block *)report->blocks->pdata[i])->text);
-    if (text->len > 0 && (kind->draw == figure_latency || kind->draw == figure_cdf) && results_seeds(results) > 1)
-        g_string_append(text, "These values are medians over the runs. ");
-    if (text->len > 0 && kind->runs && results_seeds(results) > 1)
-        g_string_append(text, "These values cover all runs. ");
+    char *finding = NULL;
+    for (guint i = 0; i < report->blocks->len && finding == NULL; i++) {
+        char *clause = ((const struct page_block *)report->blocks->pdata[i])->text;
+        clause[strlen(clause) - 1] = '\0'; /* its full stop */
+        finding = page_has(page, clause) ? NULL : g_strconcat(clause, scope_words(kind, results), ".", NULL);
+    }
     report_free(report);
-    return g_string_free(text, FALSE);
+    return finding;
 }

@@ -284,6 +284,15 @@ static char *unproved_clause(struct json_object *result)
     return few && *faults != '\0' ? g_strconcat(" in a run in which ", faults, NULL) : g_strdup("");
 }
 
+/* The proof covers one queue, so a fault can have prolonged the outage in a later stage, or in a consumer's buffer. */
+static char *faultless_outage_clause(struct json_object *result, struct json_object *harm)
+{
+    g_autofree char *length = rounded_words(MEASURE_SECONDS, field_number(harm, "remaining"));
+    g_autofree char *seed = g_strdup_printf("in seed %s, ", field_text(result, "summary.proof.seed"));
+    return g_strdup_printf("; %san outage of %s remains without the faults", summary_runs(result) > 1 ? seed : "",
+                           length);
+}
+
 char *cause_clause(struct json_object *result, const char *const *kinds, double whole)
 {
     struct json_object *largest = largest_harm(result, kinds), *harm;
@@ -294,8 +303,10 @@ char *cause_clause(struct json_object *result, const char *const *kinds, double 
     g_autofree char *culprits = culprits_words(largest);
     if (*culprits == '\0' && !(field_number(largest, "suspects") > 0))
         return g_strdup("");
-    double share = isnan(whole) ? amount_explained(largest) / field_number(largest, "amount") : 0;
-    for (guint i = 0; !isnan(whole) && (harm = field_item(result, HARMS, i)) != NULL; i++) {
+    if (*culprits == '\0' && is_outage(largest) && amount_explained(largest) < 0.95 * whole)
+        return faultless_outage_clause(result, largest);
+    double share = is_outage(largest) ? amount_explained(largest) / field_number(largest, "amount") : 0;
+    for (guint i = 0; !is_outage(largest) && (harm = field_item(result, HARMS, i)) != NULL; i++) {
         g_autofree char *own = culprits_words(harm);
         if (is_proved(harm) && g_strv_contains(kinds, field_text(harm, "of")) && g_str_equal(own, culprits))
             share += amount_explained(harm) / whole;

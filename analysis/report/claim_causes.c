@@ -140,11 +140,20 @@ char *effect_sentence(struct json_object *entry, enum score_id row)
     return effect != NULL && setting != NULL ? g_strdup_printf("With %s, %s.", setting, effect) : NULL;
 }
 
-char *proven_timeout(struct json_object *entry, enum score_id row, double below_s)
+struct json_object *separating_timeout(struct json_object *entry, enum score_id row)
 {
-    struct json_object *timeout = field(deciding_of(entry, row), "timeout");
-    bool alone = !field_is(timeout, "faster_heartbeats", "true") && !field_is(timeout, "value", "never");
-    if (!alone || !(field_number(timeout, "remaining") < below_s))
+    bool publishing = row == SCORE_PUBLISH_OUTAGE || row == SCORE_PUBLISH_STOP;
+    enum score_id outage = publishing ? SCORE_PUBLISH_OUTAGE : SCORE_DELIVERY_OUTAGE;
+    struct json_object *groups = field(entry, "run_groups");
+    enum score_id searched = field(groups, score_rows[outage].key) != NULL ? outage : score_stop_of(outage);
+    struct json_object *slow = field_item(groups, score_rows[searched].key, 1);
+    bool same_runs = field_number(slow, "runs") == field_number(field_item(groups, score_rows[row].key, 1), "runs");
+    return same_runs ? field(slow, "timeout") : NULL;
+}
+
+char *waiting_words(struct json_object *timeout)
+{
+    if (timeout == NULL || field_is(timeout, "faster_heartbeats", "true") || field_is(timeout, "value", "never"))
         return NULL;
     const char *value = field_text(timeout, "value");
     g_auto(GStrv) parts = g_strsplit(field_text(timeout, "key"), ".", 3); /* such as producers.web.retry.timeout */
@@ -158,8 +167,8 @@ char *plateau_timeout(struct json_object *first, struct json_object *last, enum 
 {
     struct json_object *ends[] = {first, last};
     for (int i = 0; i < 2; i++) {
-        g_autofree char *own = proven_timeout(ends[i], row, INFINITY),
-                        *other = proven_timeout(ends[1 - i], row, INFINITY);
+        g_autofree char *own = waiting_words(field(deciding_of(ends[i], row), "timeout")),
+                        *other = waiting_words(field(deciding_of(ends[1 - i], row), "timeout"));
         int64_t timeout_ns = 0;
         g_free(value_duration(field_text(deciding_of(ends[i], row), "timeout.value"), &timeout_ns));
         double outage_s = entry_interval(ends[i], score_rows[row].path).centre;

@@ -190,13 +190,10 @@ static const char *because(const struct writer *writer)
     return reason != NULL ? TEXT(writer, " because %s", reason) : "";
 }
 
-/* For an entry with two groups of runs. NULL: no rerun has moved a slow run into the fast group. */
+/* For an entry with two groups of runs. NULL: no rerun has merged them. */
 static const char *slow_group_cause(const struct writer *writer, size_t entry)
 {
-    struct run_group groups[2];
-    run_groups_read(entry_of(writer, entry), writer->row, groups);
-    double between_s = (groups[0].mean + groups[1].mean) / 2;
-    return keep(writer, proven_timeout(entry_of(writer, entry), writer->claim->finding.row, between_s));
+    return keep(writer, waiting_words(separating_timeout(entry_of(writer, entry), writer->row)));
 }
 
 /* "stopped publishing for about 2.7 s in 9 of 20 runs and 7.7 s in the rest". NULL: the runs form one group. */
@@ -560,6 +557,46 @@ void claims_add(struct report *report, const struct compared_entries *compared, 
             spare--;
         }
     }
+}
+
+/* The entries of a comparison whose slow runs have this cause, or only the first if their groups differ. */
+static const char *groups_sentence(const struct writer *writer, const char *cause)
+{
+    const struct claim *claim = writer->claim;
+    for (guint i = 0; i < writer->grid->count; i++)
+        if (g_strcmp0(slow_group_cause(writer, i), cause) == 0)
+            g_array_append_val(claim->worst, i);
+    const char *shared = writer->grid->axes == 1 && claim->worst->len > 1 ? shared_groups(writer) : NULL;
+    guint first = entry_at(claim->worst, 0);
+    if (shared != NULL)
+        return TEXT(writer, "%s %s %s, where %s", subject_of(writer, claim->worst), phrases[writer->row].verb, shared,
+                    cause);
+    g_array_set_size(claim->worst, 1);
+    return TEXT(writer, "%s%s %s", subject_of(writer, claim->worst), settings_of(writer, first),
+                two_groups(writer, first));
+}
+
+void run_groups_note_add(struct report *report, const struct compared_entries *compared)
+{
+    static const enum score_id rows[] = {SCORE_PUBLISH_STOP, SCORE_PUBLISH_OUTAGE, SCORE_DELIVERY_STOP,
+                                         SCORE_DELIVERY_OUTAGE};
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GArray) entries = g_array_new(FALSE, FALSE, sizeof(guint));
+    struct writer writer = {compared, &compared->grid, &(struct claim){.worst = entries}, .texts = texts};
+    const char *cause = NULL;
+    for (size_t i = 0; cause == NULL && i < G_N_ELEMENTS(rows) * compared->grid.count; i++) {
+        writer.row = rows[i / compared->grid.count];
+        cause = slow_group_cause(&writer, i % compared->grid.count);
+    }
+    if (cause == NULL || report_says(report, cause))
+        return;
+    const char *sentence = groups_sentence(&writer, cause);
+    struct json_object *timeout = separating_timeout(entry_of(&writer, entry_at(entries, 0)), writer.row);
+    /* The rerun changed the key in all groups of clients. */
+    g_auto(GStrv) parts = g_regex_split_simple("^(?:producers|consumers)\\.[^.]+\\.", field_text(timeout, "key"), 0, 0);
+    report_labelled(report, BLOCK_ANSWER, "note", "%c%s. The gap closed in a rerun with '%s: %s'.",
+                    g_ascii_toupper(*sentence), sentence + 1,
+                    g_strv_length(parts) == 2 ? parts[1] : field_text(timeout, "key"), field_text(timeout, "tried"));
 }
 
 struct compared_entries compared_entries_read(const GPtrArray *entries)

@@ -20,6 +20,8 @@ void compared_entries_clear(struct compared_entries *compared);
 char *measure_noun(const char *path);
 /* Adds a sentence for each claim, at most `room`. Explanations get the room that is left. */
 void claims_add(struct report *report, const struct compared_entries *compared, guint room);
+/* Adds a note on two groups of runs that a setting separates, unless the report already names it. */
+void run_groups_note_add(struct report *report, const struct compared_entries *compared);
 
 /* ---- setting_names.c ---- */
 
@@ -36,8 +38,10 @@ struct json_object *deciding_of(struct json_object *entry, enum score_id row);
 char *claim_reason(const struct compared_entries *compared, const struct claim *claim);
 /* "w.prefetch = 100", unless the name of the variant already says so. */
 char *claim_settings(const struct compared_entries *compared, const struct claim *claim);
-/* "producers waited for their 10s retry timeout", if a rerun with a shorter value cut the outage below `below_s`. */
-char *proven_timeout(struct json_object *entry, enum score_id row, double below_s);
+/* The member `timeout` that separates the two groups of runs in this row. */
+struct json_object *separating_timeout(struct json_object *entry, enum score_id row);
+/* "producers waited for their 10s retry timeout", for such a member or NULL. */
+char *waiting_words(struct json_object *timeout);
 char *plateau_timeout(struct json_object *first, struct json_object *last, enum score_id row);
 /* Each returns a sentence. The first explains a setting, and the second reports a rerun with a shorter timeout. */
 char *effect_sentence(struct json_object *entry, enum score_id row);

@@ -169,8 +169,9 @@ void entries_conclude(struct report *report, struct json_object *list)
     verdict_add(report, entries);
     struct compared_entries compared = compared_entries_read(entries);
     summary_claims_add(report, &compared);
-    compared_entries_clear(&compared);
     report_conclude(report);
+    run_groups_note_add(report, &compared);
+    compared_entries_clear(&compared);
     unasked_verdict_add(report, entries);
     lossless_add(report, entries);
     cut_add(report, entries);

@@ -5,6 +5,7 @@
 
 #include <math.h>
 
+#include "analysis/figure/figure.h"
 #include "analysis/report/internal.h"
 #include "analysis/result/result.h"
 
@@ -144,7 +145,7 @@ static void left_out_offer(struct json_object *entry, double *most, double *runs
     }
 }
 
-void injected_caption_append(GString *caption, const struct results *results)
+void injected_note(struct drawing *drawing, const struct results *results)
 {
     double most = 0, runs = 0;
     for (guint i = 0; i < results->trees->len; i++) {
@@ -154,8 +155,8 @@ void injected_caption_append(GString *caption, const struct results *results)
             left_out_offer(point, &most, &runs);
     }
     if (runs > 1)
-        g_string_append_printf(caption, "%sThe results include runs that did not test every fault: %s%.0f of %.0f.",
-                               caption->len > 0 ? " " : "", results->variants->len > 1 ? "up to " : "", most, runs);
+        figure_note(drawing, "The results include runs that did not test every fault: %s%.0f of %.0f.",
+                    results->variants->len > 1 ? "up to " : "", most, runs);
 }
 
 static void cases_skip(struct report *report)

@@ -182,10 +182,18 @@ bool block_is_scorecard(const struct page_block *block)
     return block->kind == BLOCK_TABLE && block->table.scorecards != NULL && !block->detail && !block->page_only;
 }
 
-const char *table_caption(const struct page_block *block)
+char *table_caption(const struct page_block *block)
 {
-    bool lacks = *block->text == '\0' && block->table.scorecards != NULL;
-    return lacks ? "Message loss, availability and latency." : block->text;
+    if (*block->text != '\0' || block->table.scorecards != NULL)
+        return g_strdup(*block->text != '\0' ? block->text : SCORECARD_CAPTION);
+    g_autoptr(GPtrArray) heads = g_ptr_array_new();
+    for (guint i = 1; i < block->table.aligns->len; i++)
+        g_ptr_array_add(heads, block->table.cells->pdata[i]);
+    const char *first = block->table.aligns->len > 0 ? block->table.cells->pdata[0] : "";
+    g_autofree char *others = list_words(heads);
+    char *caption = g_strconcat(first, *first != '\0' && *others != '\0' ? ": " : "", others, ".", NULL);
+    *caption = g_ascii_toupper(*caption);
+    return caption;
 }
 
 const GArray *report_scorecards(const struct report *report)
@@ -257,6 +265,13 @@ char **report_conclusion(const struct report *report)
     for (char **line = details; *line != NULL; line++)
         g_strv_builder_add(lines, *line);
     return g_strv_builder_end(lines);
+}
+
+bool report_says(const struct report *report, const char *text)
+{
+    g_auto(GStrv) lines = report_conclusion(report);
+    g_autofree char *conclusion = g_strjoinv("\n", lines);
+    return strstr(conclusion, text) != NULL;
 }
 
 const char *report_headline(const struct report *report)

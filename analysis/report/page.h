@@ -118,8 +118,9 @@ GPtrArray *report_reasons(const struct report *report);
 bool block_is_reason(const struct page_block *block);
 /* Whether it is a scorecard that belongs below the conclusion. */
 bool block_is_scorecard(const struct page_block *block);
-/* For pages, in which a scorecard needs a caption too. */
-const char *table_caption(const struct page_block *block);
+#define SCORECARD_CAPTION "Message loss, availability and latency."
+/* For pages, in which each table needs a caption. Without one of its own, it gets its heads. The caller frees it. */
+char *table_caption(const struct page_block *block);
 /* The longest list of struct scorecard_column in its tables. NULL: it has none. */
 const GArray *report_scorecards(const struct report *report);
 /* The first block with this label, or NULL. */
@@ -134,6 +135,7 @@ void report_case(struct report *report, enum outcome_kind outcome, const char *m
 char **report_statements(const struct report *report, bool details);
 /* The lines of the verdict, such as "FAIL: REASON", and then all statements. The caller frees them. */
 char **report_conclusion(const struct report *report);
+bool report_says(const struct report *report, const char *text); /* in that conclusion */
 /* The first reason of the verdict, or else the first statement. */
 const char *report_headline(const struct report *report);
 

@@ -48,29 +48,51 @@ static bool is_tiny(enum period_id row, double number)
     return row < PERIOD_COSTS && number > 0 && number < LEAST_SHOWN;
 }
 
-char *period_bound_words(enum period_id row, double number)
+char *period_limit_words(enum period_id row, double number)
 {
     struct unit_scale scale = scale_of(row, number);
     g_autofree char *digits = digits_words(row, number * scale.factor);
     return g_strconcat(digits, scale.name, NULL);
 }
 
+char *odds_words(double chance)
+{
+    static const char *const names[] = {"", " thousand", " million", " billion", " trillion"};
+    if (!(chance > 0 && chance <= 1))
+        return g_strdup(chance == 0 ? "0" : "unknown");
+    double power = floor(-log10(chance * 0.995)), thousands = floor(power / 3); /* 996 rounds to the next power */
+    if (thousands >= (double)G_N_ELEMENTS(names))
+        return g_strdup_printf("1 in 10^%.0f", -log10(chance));
+    g_autofree char *digits = digits_words(PERIOD_LOST, 1 / chance / pow(1000, thousands));
+    return g_strconcat("1 in ", digits, names[(int)thousands], NULL);
+}
+
 char *period_number_words(enum period_id row, double number)
 {
-    g_autofree char *words = period_bound_words(row, number);
-    return g_strconcat(is_tiny(row, number * scale_of(row, number).factor) ? "< " : "", words, NULL);
+    if (!is_tiny(row, number))
+        return period_limit_words(row, number);
+    return period_rows[row].unit == MEASURE_SHARE ? odds_words(number)
+                                                  : g_strdup_printf("%.1e%s", number, scale_of(row, number).name);
+}
+
+/* An end of the interval around `value` shares its unit, unless the value is tiny. */
+static char *end_words(enum period_id row, double value, double end)
+{
+    double scaled = end * scale_of(row, value).factor;
+    if (is_tiny(row, value) && end > 0)
+        return period_number_words(row, end);
+    return digits_words(row, is_tiny(row, scaled) ? 0 : scaled);
 }
 
 static char *total_cell(struct json_object *total, enum period_id row)
 {
-    if (field_number(total, "value") == 0 && row < PERIOD_COSTS)
+    double mean = field_number(total, "value");
+    if (mean == 0 && row < PERIOD_COSTS)
         return g_strdup("none seen");
-    double factor = scale_of(row, field_number(total, "value")).factor;
-    g_autofree char *value = period_number_words(row, field_number(total, "value"));
     bool sampled = field(total, "sampled_low") != NULL;
-    double least = field_number(total, sampled ? "sampled_low" : "low") * factor;
-    g_autofree char *low = digits_words(row, is_tiny(row, least) ? 0 : least);
-    g_autofree char *high = digits_words(row, field_number(total, sampled ? "sampled_high" : "high") * factor);
+    g_autofree char *value = period_number_words(row, mean);
+    g_autofree char *low = end_words(row, mean, field_number(total, sampled ? "sampled_low" : "low"));
+    g_autofree char *high = end_words(row, mean, field_number(total, sampled ? "sampled_high" : "high"));
     return g_str_equal(low, high) ? g_steal_pointer(&value) : g_strdup_printf("%s (%s to %s)", value, low, high);
 }
 
@@ -102,7 +124,7 @@ char *period_cell(struct json_object *estimate, enum period_id row)
         return g_strdup("none seen");
     if (!rises && period_rows[row].unit == MEASURE_SHARE && bound >= 0.995) /* it would read "up to 100 %" */
         return g_strdup("unknown: raise --runs");
-    g_autofree char *words = period_bound_words(row, bound);
+    g_autofree char *words = period_number_words(row, bound);
     return g_strconcat(rises ? "at least " : "none seen, up to ", words, NULL);
 }
 

@@ -22,20 +22,18 @@ char *bound_cell(struct json_object *variant, struct json_object *share);
 
 /* States in how many runs a fault struck. If none struck, no case of the report stays passed. */
 void injected_answer_add(const struct subject *subject);
+struct drawing;
 /* Warns below a figure if its results include runs that do not count. */
-void injected_caption_append(GString *caption, const struct results *results);
+void injected_note(struct drawing *drawing, const struct results *results);
 
 /* ---- caption.c ---- */
 
-struct drawing;
 struct figure_kind;
 
-/* After drawing: the finding about the plotted measures and variants, followed by a space. It is empty for a plot that
- * compares nothing. The caller frees it. */
-char *caption_finding(const struct drawing *drawing, const struct figure_kind *kind, const struct results *results);
-/* True for the default plot of one run, a tuning or a yearly estimate. Its caption starts with report_finding(). */
-bool figure_shows_whole_result(const struct figure_kind *kind, const struct results *results);
-char *report_finding(const struct report *report);
+/* After drawing: a sentence about the plotted measures and variants. If the plot is part of a `page`, the sentence says
+ * something new. NULL: there is none. The caller frees it. */
+char *caption_finding(const struct drawing *drawing, const struct figure_kind *kind, const struct results *results,
+                      const struct report *page);
 
 /* ---- causes.c ---- */
 

@@ -7,6 +7,7 @@
 
 #include <json-c/json.h>
 
+#include "analysis/report/period_tables.h"
 #include "analysis/report/sections.h"
 
 /* Format 1 has only `trace`. */
@@ -64,36 +65,48 @@ static const char *trace_subject(struct json_object *trace)
     return field_text(trace, field(trace, "expectation") != NULL ? "expectation" : "property");
 }
 
-/* " after a power loss": the gravest fault among the stored actions, or "". */
-static const char *fault_words(struct json_object *trace)
+/* " after a power loss": the gravest fault among the stored actions, or "". The run before a start can have faults. */
+static const char *fault_words(struct json_object *result, struct json_object *trace)
 {
     static const char *const faults[][2] = {{" wiped( |$)", " after the loss of a disk"},
                                             {" power( |$)", " after a power loss"},
                                             {"^crash | cut [0-9]", " after a crash"},
-                                            {"^break ", " after a broken connection"}};
+                                            {"^break ", " after a broken connection"},
+                                            {"^stall ", " while a consumer stalls"}};
     g_autoptr(GPtrArray) actions = field_texts(trace, "actions");
     for (size_t i = 0; i < G_N_ELEMENTS(faults); i++)
         for (guint at = 0; at < actions->len; at++)
             if (g_regex_match_simple(faults[i][0], actions->pdata[at], G_REGEX_RAW, 0))
                 return faults[i][1];
-    return "";
+    bool calm = field(trace, "faults") != NULL && field_count(trace, "faults") == 0;
+    return calm && isnan(field_number(result, "bounds.from")) ? " without any fault" : "";
+}
+
+/* `told`: a sentence has described its harm, which this line then follows. */
+static void allowed_add(const struct subject *subject, struct json_object *trace, bool told)
+{
+    const char *property = field_text(trace, "property");
+    const char *where = field_is(trace, "promised", "false") ? "" : " in this case";
+    enum severity severity = property_harm(property).severity;
+    bool plain = told && !properties_any(properties_and(properties_named(property), PROPERTIES_OF_FATES));
+    struct page_block *block = report_labelled(subject->report, BLOCK_ANSWER, "allowed",
+                                               plain ? "These settings do not promise %s%s."
+                                                     : "%s can break, but these settings do not promise it%s",
+                                               property, where);
+    block->severity = plain ? severity : SEVERITY_NONE;
+    block->detail = told ? !plain : trace_is_aside(subject->result, trace) && severity != SEVERITY_LOST;
 }
 
 static void found_add(const struct subject *subject, struct json_object *trace)
 {
     bool violation = trace_is_violation(subject->result, trace), unpromised = field_is(trace, "promised", "false");
-    const char *why = field(trace, "promised") != NULL ? ", although the configuration guarantees it" : "";
-    if (!violation)
-        why = unpromised ? ", which this configuration does not guarantee"
-                         : " where this configuration does not guarantee it";
-    else if (field_is(trace, "expected", "true"))
-        why = "";
-    else if (unpromised)
-        why = " without any fault";
     struct property_harm harm = property_harm(field_text(trace, "property"));
-    bool aside = trace_is_aside(subject->result, trace);
-    if (harm.severity != SEVERITY_NONE && !aside)
-        report_harm(subject->report, harm.severity, "%s%s.", harm.sentence, fault_words(trace));
+    bool told = harm.severity != SEVERITY_NONE && !trace_is_aside(subject->result, trace);
+    const char *why = field(trace, "promised") != NULL ? ", although the configuration guarantees it" : "";
+    if (field_is(trace, "expected", "true") || unpromised)
+        why = told ? "" : fault_words(subject->result, trace);
+    if (told)
+        report_harm(subject->report, harm.severity, "%s%s.", harm.sentence, fault_words(subject->result, trace));
     g_autofree char *place =
         g_strdup_printf(" at %s:%s: '%s'", field_text(trace, "failed_check.file"),
                         field_text(trace, "failed_check.line"), field_text(trace, "failed_check.fact"));
@@ -103,8 +116,7 @@ static void found_add(const struct subject *subject, struct json_object *trace)
     else if (violation)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s can break%s", trace_subject(trace), why);
     else
-        report_labelled(subject->report, BLOCK_ANSWER, "allowed", "%s can break%s", field_text(trace, "property"), why)
-            ->detail = aside ? harm.severity != SEVERITY_LOST : harm.severity != SEVERITY_NONE;
+        allowed_add(subject, trace, told);
 }
 
 char *actions_words(const char *text)
@@ -155,13 +167,32 @@ static void start_add(struct page_table *table, struct json_object *result, stru
     cell_take(table, g_strconcat(down->len > 0 ? "without " : "", names, NULL));
 }
 
-static void story_fill(struct page_table *table, struct json_object *trace, struct json_object *story)
+/* The steps that have one of the key actions, which are in ascending order; or all steps. */
+static GPtrArray *steps_choose(struct json_object *story, struct json_object *key_actions)
 {
-    guint skipped = steps_skip(field_count(story, "steps"));
+    GPtrArray *steps = g_ptr_array_new();
     struct json_object *step;
+    for (guint i = 0, key = 0; (step = field_item(story, "steps", i)) != NULL; i++) {
+        guint before = key;
+        while (field_number(field_item(key_actions, "", key), "") <= field_number(step, "last"))
+            key++;
+        if (key_actions == NULL || key > before || field_is(step, "kind", "start"))
+            g_ptr_array_add(steps, step);
+    }
+    return steps;
+}
+
+static struct page_table *steps_add(const struct subject *subject, struct json_object *trace, struct json_object *story,
+                                    const GPtrArray *steps, const char *caption)
+{
+    struct page_table *table = report_table(subject->report, caption, "n:step|k:action|t:events");
+    guint skipped = steps_skip(steps->len);
+    if (!isnan(field_number(subject->result, "bounds.from")))
+        start_add(table, subject->result, story);
     if (skipped > 0)
-        step_add(table, 1, field_number(field_item(story, "steps", skipped - 1), "last"), "left out", "");
-    for (guint i = skipped; (step = field_item(story, "steps", i)) != NULL; i++) {
+        step_add(table, 1, field_number(steps->pdata[skipped - 1], "last"), "left out", "");
+    for (guint i = skipped; i < steps->len; i++) {
+        struct json_object *step = steps->pdata[i];
         double first = field_number(step, "first");
         guint index = first >= 1 && first <= G_MAXUINT ? (guint)first - 1 : G_MAXUINT;
         step_add(table, first, field_number(step, "last"),
@@ -170,15 +201,41 @@ static void story_fill(struct page_table *table, struct json_object *trace, stru
                                                       : field_text(field_item(trace, "actions", index), ""),
                  field_text(step, "events"));
     }
+    row_mark(table, steps->len > 0);
+    return table;
 }
 
-static void actions_fill(struct page_table *table, struct json_object *trace)
+/* The key steps come first. All steps are a detail, which replaces them with --verbose. */
+static void story_tables_add(const struct subject *subject, struct json_object *trace, struct json_object *story,
+                             const char *headline)
 {
+    g_autoptr(GPtrArray) all = steps_choose(story, NULL);
+    g_autoptr(GPtrArray) shown = steps_choose(story, subject->wishes.verbose ? NULL : field(trace, "key_actions"));
+    g_autofree char *caption = g_strconcat(
+        headline, shown->len < all->len ? ". These are the faults and the steps of the message:" : ":", NULL);
+    struct page_table *table = steps_add(subject, trace, story, shown, caption);
+    if (subject->wishes.figures && subject->wishes.replayer != NULL)
+        subject->wishes.replayer->diagram(subject, trace, table);
+    if (shown->len == all->len)
+        return;
+    report_add(subject->report, BLOCK_FOLDED, "All steps")->detail = true;
+    steps_add(subject, trace, story, all, "Each action of the counterexample:");
+}
+
+static void actions_add(struct report *report, struct json_object *trace, const char *headline)
+{
+    g_autofree char *caption = g_strconcat(headline, ":", NULL);
+    struct page_table *table = report_table(report, caption, "n:step|t:action");
     guint count = field_count(trace, "actions"), skipped = steps_skip(count);
     if (skipped > 0)
         step_add(table, 1, skipped, "left out", NULL);
     for (guint i = skipped; i < count; i++)
         step_add(table, i + 1, i + 1, field_text(field_item(trace, "actions", i), ""), NULL);
+    row_mark(table, count > 0);
+    report_add(report, BLOCK_NOTE,
+               "These are the stored actions. Their events are left out, because crashq %s "
+               "does not reach the stored state with them.",
+               CRASHQ_VERSION);
 }
 
 /* Earlier releases did not store the story. The caller puts it. */
@@ -197,25 +254,13 @@ static void counterexample_add(const struct subject *subject, struct json_object
     guint count = field_count(trace, "actions");
     g_autofree char *breaks =
         trace_is_bug(trace) ? g_strdup("the check fails") : g_strconcat(trace_subject(trace), " breaks", NULL);
-    g_autofree char *caption = g_strdup_printf("%s after %u action%s:", breaks, count, plural_ending(count));
+    g_autofree char *headline = g_strdup_printf("%s after %u action%s", breaks, count, plural_ending(count));
     report_add(report, BLOCK_SECTION, "How %s", breaks);
     mismatch_add(report, story);
-    struct page_table *table =
-        report_table(report, caption, story != NULL ? "n:step|k:action|t:events" : "n:step|t:action");
-    if (story == NULL) {
-        actions_fill(table, trace);
-        report_add(report, BLOCK_NOTE,
-                   "These are the stored actions. Their events are left out, because crashq %s "
-                   "does not reach the stored state with them.",
-                   CRASHQ_VERSION);
-    } else {
-        if (!isnan(field_number(subject->result, "bounds.from")))
-            start_add(table, subject->result, story);
-        story_fill(table, trace, story);
-        if (subject->wishes.figures && subject->wishes.replayer != NULL)
-            subject->wishes.replayer->diagram(subject, trace, table);
-    }
-    row_mark(table, count > 0);
+    if (story == NULL)
+        actions_add(report, trace, headline);
+    else
+        story_tables_add(subject, trace, story, headline);
     if (field_number(trace, "replay_differs_at") > 0)
         report_add(report, BLOCK_TEXT,
                    "A replay differs from the search at action %s: a step depends on state that its canonical form "
@@ -418,12 +463,17 @@ static void conclusion_add(const struct subject *subject, struct json_object *la
     g_autofree char *scope = scope_words(subject->result);
     g_autofree char *asked = outcome == OUTCOME_HELD ? listed_words(subject->result, "asked", "") : NULL;
     const char *holds = field_count(subject->result, "asked") > 1 ? " hold " : " holds ";
+    const char *guarantees = last != NULL ? "what these settings do promise holds " : "no guarantee breaks ";
     g_autofree char *covered =
-        asked != NULL ? g_strconcat(asked, holds, scope, NULL) : g_strconcat("no guarantee breaks ", scope, NULL);
+        asked != NULL ? g_strconcat(asked, holds, scope, NULL) : g_strconcat(guarantees, scope, NULL);
+    double runs = fmax(0, field_number(subject->result, "sample.runs"));
+    g_autofree char *supported =
+        runs > 0 ? g_strdup_printf("%s; %.0f sample run%s", covered, runs, runs == 1 ? " agrees" : "s agree")
+                 : g_strconcat(covered, "; there were no sample runs", NULL);
     if (trace_is_bug(last))
         report_add(report, BLOCK_ANSWER, "The search found a bug in crashq. Please report it with repro.yaml.");
     else if (outcome == OUTCOME_HELD)
-        pass_reason_add(report, covered);
+        pass_reason_add(report, report_severity(report) < SEVERITY_UNFINISHED ? supported : covered);
     else if (outcome == OUTCOME_UNTESTED && (complete || field_count(subject->result, "covered") > 0))
         report_labelled(report, BLOCK_ANSWER, "note", "%s", covered);
 }
@@ -438,6 +488,26 @@ static void failed_run_add(const struct subject *subject)
     next_command_add(subject, "trace", "", "");
 }
 
+/* The check has already looked for a counterexample with the scenario's own faults. */
+static void unlisted_faults_add(const struct subject *subject, struct json_object *trace)
+{
+    g_autoptr(GPtrArray) kinds = g_ptr_array_new();
+    g_autoptr(GString) sets = g_string_new(NULL);
+    struct json_object *fault;
+    for (guint i = 0; (fault = field_item(trace, "faults", i)) != NULL; i++)
+        if (field_is(fault, "listed", "false")) {
+            g_ptr_array_add(kinds, (gpointer)field_text(fault, "kind"));
+            g_string_append_printf(sets, " --set check.%ss=0", field_text(fault, "kind"));
+        }
+    g_autofree char *list = list_words(kinds);
+    if (kinds->len > 0)
+        report_labelled(
+            subject->report, BLOCK_ANSWER, "note",
+            "The check added a %s, because a short search with only the scenario's own faults found no such "
+            "failure. To search without it, use%s.",
+            list, sets->str);
+}
+
 static void left_out_add(const struct subject *subject)
 {
     g_autofree char *faults = listed_words(subject->result, "faults_left_out", "");
@@ -450,11 +520,8 @@ static void left_out_add(const struct subject *subject)
                         "Each node that fails counts as one fault.",
                         faults)
             ->detail = failed;
-    if (result_outcome(subject->result) == OUTCOME_FAILED && field(subject->result, "sample.failed") == NULL &&
-        *fault_words(trace_leading(subject->result)) != '\0')
-        report_labelled(subject->report, BLOCK_ANSWER, "note",
-                        "A check chooses its own faults. To leave a kind out, set check.kills, check.power-offs or "
-                        "check.disconnects to 0.");
+    if (result_outcome(subject->result) == OUTCOME_FAILED && field(subject->result, "sample.failed") == NULL)
+        unlisted_faults_add(subject, field(subject->result, "trace"));
     if (expectations != NULL && strstr(field_text(subject->result, "vacuous"), expectations) == NULL)
         report_add(subject->report, BLOCK_ANSWER, "Not tested: %s. A check has no clock and counts nothing.",
                    expectations)
@@ -484,12 +551,13 @@ void report_of_check(struct subject *subject)
     report_add(report, BLOCK_SECTION, "Coverage")->page_only = true;
     rounds_add(subject);
     load_add(subject);
-    outcome_add(subject, "broken");
+    if (result_outcome(result) >= OUTCOME_FAILED) /* otherwise the lines with the label "allowed" name them */
+        outcome_add(subject, "broken");
     outcome_add(subject, "passed");
     outcome_add(subject, "untested");
-    report_labelled(
-        report, BLOCK_TEXT, "explored", "%s states, %s transitions; a state was missed with a probability of %.1g",
-        field_text(result, "states"), field_text(result, "transitions"), field_number(result, "omission_probability"))
+    g_autofree char *odds = odds_words(field_number(result, "omission_probability"));
+    report_labelled(report, BLOCK_TEXT, "explored", "%s states, %s transitions; the chance of a missed state is %s",
+                    field_text(result, "states"), field_text(result, "transitions"), odds)
         ->detail = true;
     bounds_add(subject);
     property_results_add(subject);

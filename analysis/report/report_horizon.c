@@ -216,7 +216,7 @@ static void loss_tell(const struct subject *subject, struct json_object *estimat
     g_autofree char *words = period_number_words(PERIOD_LOSS, chance), *span = horizon_words(estimate);
     const char *example = field_text_or_null(estimate, "period.lost.example");
     g_autofree char *source = example != NULL ? g_strconcat("see ", example, NULL) : g_strdup("from exposure");
-    g_autofree char *bound = period_bound_words(PERIOD_LOSS, period_number(estimate, PERIOD_LOSS, "high"));
+    g_autofree char *bound = period_number_words(PERIOD_LOSS, period_number(estimate, PERIOD_LOSS, "high"));
     bool vague = period_number(estimate, PERIOD_LOSS, "high") > 3 * chance;
     bool bounded = period_number(estimate, PERIOD_LOSS, "high") < 0.995; /* or it would read "at most 100 %" */
     const char *key = period_unknown_loss_key(estimate), *hedge = bounded ? "at most " : "roughly ";
@@ -248,7 +248,7 @@ static void provable_report(const struct subject *subject, struct json_object *e
     bool rises = row >= PERIOD_COSTS, loss = row == PERIOD_LOST || row == PERIOD_LOSS;
     double bound = rises ? fmax(0, 1 - room * (1 - period_number(estimate, row, "low")))
                          : room * period_number(estimate, row, "high");
-    g_autofree char *limit = period_bound_words(row, row == PERIOD_LOSS ? fmin(1, bound) : bound);
+    g_autofree char *limit = period_limit_words(row, row == PERIOD_LOSS ? fmin(1, bound) : bound);
     limit[strcspn(limit, " ")] = '\0';
     sentence_add(subject, estimate,
                  "no sample can rule out a rare %s: expect a mean instead, such as '%.*s: at %s %s%s'",
@@ -332,7 +332,7 @@ static void omissions_add(const struct subject *subject)
     for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++)
         if (field_number(estimate, "resolution") > period_number(estimate, worse_side(estimate), "value") / 10)
             resolution_s = fmax(resolution_s, field_number(estimate, "resolution"));
-    g_autofree char *time = period_bound_words(PERIOD_PUBLISH_DOWNTIME, resolution_s);
+    g_autofree char *time = period_number_words(PERIOD_PUBLISH_DOWNTIME, resolution_s);
     if (resolution_s > 0)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "up to %s more downtime can hide between messages; verdicts allow for it", time);

@@ -331,13 +331,6 @@ static void ask_add(const struct subject *subject)
     report_labelled(subject->report, BLOCK_CODE, "real", "%s", line->str);
 }
 
-static bool report_says(const struct report *report, const char *text)
-{
-    g_auto(GStrv) lines = report_conclusion(report);
-    g_autofree char *conclusion = g_strjoinv("\n", lines);
-    return strstr(conclusion, text) != NULL;
-}
-
 /* Tells why the runs have not decided, unless the builder has done so. */
 static void gaps_add(const struct subject *subject)
 {

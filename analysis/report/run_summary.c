@@ -327,7 +327,7 @@ static char *event_words(struct answer *answer, enum topic_id id)
     double whole = runs > 1 ? field_number(answer->result, topic_path(id)) : answer->scores[id].worst;
     if (id == DROPPED || comes_with_requeues(answer, id) || lies_behind_delivery(answer, id))
         return g_string_free(text, FALSE);
-    char *cause = cause_clause(answer->result, topics[id].proofs, id < PUBLISHING ? whole : NAN);
+    char *cause = cause_clause(answer->result, topics[id].proofs, whole);
     if (g_strcmp0(cause, answer->cause) != 0)
         g_string_append(text, cause);
     g_free(answer->cause);

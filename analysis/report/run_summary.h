@@ -23,8 +23,8 @@ void run_notes_add(const struct subject *subject);
 
 /* "n1 lost power at 10 s", for an object with the members of fault_members_json() and `start`. */
 char *injected_fault_words(struct json_object *fault);
-/* Continues a sentence about a harm: " because n1 lost power at 10 s", or "". `whole` is its amount in the stored run;
- * NAN: the sentence is about the largest one alone. */
+/* Continues a sentence about a harm: " because n1 lost power at 10 s", or "". `whole` is its amount in the stored run:
+ * all such messages, or the longest outage. */
 char *cause_clause(struct json_object *result, const char *const *kinds, double whole);
 /* The faults that were proved to cause the first such harm: "n1 lost power at 10 s". If the proof was cut short, the
  * only fault of the run. NULL: there are none. */

@@ -123,8 +123,7 @@ void outage_tables_add(const struct subject *subject)
     bool several = summary_runs(result) > 1, of_one = field_is(result, "summary.lists_of_one_run", "true");
     if (subject->wishes.figures)
         report_add(subject->report, BLOCK_SECTION, "Timeline")->page_only = true;
-    g_autofree char *lead = g_strdup_printf("The run with seed %s over time.", field_text(result, "seed"));
-    figure_add(subject, (struct figure_wish){.kind = "timeline", .wide = true, .lead = lead});
+    figure_add(subject, (struct figure_wish){.kind = "timeline", .wide = true, .lead = "The run over time."});
     report_add(subject->report, BLOCK_SECTION, "Outages and causes")->detail = true;
     struct page_table *table = report_table(subject->report,
                                             of_one    ? "Outages of the stored run."

@@ -20,18 +20,14 @@ static void description_remove(GString *svg)
         g_string_erase(svg, begin - svg->str, end + strlen("</desc>") - begin);
 }
 
-/* The notes stand in the picture, just above its caption. */
-static void caption_drop(GString *caption, const GPtrArray *notes)
+/* The summary can have the finding that a kind of plot has written itself. */
+static void statements_drop(GString *caption, const struct report *report)
 {
-    g_string_prepend_c(caption, ' ');
-    for (guint i = 0; i < notes->len; i++) {
-        g_autofree char *sentence = g_strconcat(" ", notes->pdata[i], NULL);
-        g_string_replace(caption, sentence, "", 1);
-    }
-    g_string_erase(caption, 0, (gssize)strspn(caption->str, " "));
+    g_auto(GStrv) statements = report_statements(report, false);
+    for (char **statement = statements; *statement != NULL; statement++)
+        g_string_replace(caption, *statement, "", 1);
 }
 
-/* The main figure has its notes in the caption, so that the finding comes first. */
 static bool wish_is_main(const struct figure_wish *wish)
 {
     return wish->measure == NULL && (g_str_equal(wish->kind, "tradeoff") || g_str_equal(wish->kind, "sweep"));
@@ -44,13 +40,10 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
     const struct figure_kind *kind = figure_kind_find(wish->kind);
     char *measures[] = {(char *)wish->measure, NULL};
     g_autoptr(GString) script = g_string_new(NULL), table = g_string_new(NULL);
-    g_autoptr(GPtrArray) notes = g_ptr_array_new_with_free_func(g_free),
-                         plotted = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) plotted = g_ptr_array_new_with_free_func(g_free);
     struct drawing drawing = {.size.width_px = width_px,
                               .measures = wish->measure != NULL ? measures : NULL,
                               .coarse = true,
-                              .notes = notes,
-                              .notes_moved = wish_is_main(wish),
                               .plotted = plotted,
                               .script = script,
                               .table = table,
@@ -64,8 +57,8 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
         subject_fail(subject, refusal->len > 0 ? EXIT_HELD : status);
         return NULL;
     }
-    faults_note(&drawing, subject->results);
-    scale_note(&drawing, subject->results);
+    caveats_note(&drawing, subject->results);
+    injected_note(&drawing, subject->results);
     g_autofree char *whole = figure_script_whole(&drawing, kind, "svg", GNUPLOT_OUTPUT);
     g_autoptr(GString) svg = whole != NULL ? gnuplot_draw(whole, "svg") : NULL;
     if (svg == NULL) {
@@ -73,14 +66,9 @@ static GString *svg_draw(const struct subject *subject, const struct figure_wish
         return NULL;
     }
     description_remove(svg);
-    caption_drop(caption, notes);
-    for (guint i = 0; drawing.notes_moved && i < notes->len; i++)
-        g_string_append_printf(caption, "%s%s", caption->len > 0 ? " " : "", (const char *)notes->pdata[i]);
-    g_autofree char *finding = figure_shows_whole_result(kind, subject->results)
-                                   ? report_finding(subject->report)
-                                   : caption_finding(&drawing, kind, subject->results);
-    g_autofree char *lead = g_strconcat(wish->lead, " ", NULL);
-    g_string_prepend(caption, *finding != '\0' ? finding : lead);
+    statements_drop(caption, subject->report);
+    g_autofree char *finding = caption_finding(&drawing, kind, subject->results, subject->report);
+    g_string_prepend(g_string_prepend_c(caption, ' '), finding != NULL ? finding : wish->lead);
     if (svg->len <= SVG_BYTES_MAX)
         return g_steal_pointer(&svg);
     g_string_assign(refusal, "it has too many marks for a page");
@@ -94,7 +82,6 @@ void figure_add(const struct subject *subject, struct figure_wish wish)
         return;
     struct figure_texts *texts = figure_texts_new();
     figure_texts_read(texts, subject->directory);
-    figure_label_add(texts, NOTES_LABEL, "");
     GString *narrow = svg_draw(subject, &wish, NARROW_PX, texts, caption, refusal);
     GString *wide = narrow != NULL && wish.wide ? svg_draw(subject, &wish, WIDE_PX, texts, caption, refusal) : NULL;
     figure_texts_free(texts);
@@ -103,7 +90,6 @@ void figure_add(const struct subject *subject, struct figure_wish wish)
                    refusal->str);
         return;
     }
-    injected_caption_append(caption, subject->results);
     struct page_block *block = report_add(subject->report, BLOCK_FIGURE, "%s", caption->str);
     g_strstrip(block->text);
     block->figure.narrow = narrow;

@@ -10,7 +10,7 @@
 /* Specifies a figure for figure_add(). */
 struct figure_wish {
     const char *kind;
-    const char *lead;    /* begins the caption if the plot has no finding */
+    const char *lead;    /* begins the caption if the plot has no new finding */
     const char *measure; /* NULL: those that the kind chooses */
     bool wide;
 };

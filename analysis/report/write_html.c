@@ -84,7 +84,8 @@ static void table_write(struct html *html, const struct page_block *block, bool 
     g_string_append_printf(out, "<%s class=\"table%s\"><%s class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
                            folded ? "details" : "div", rows <= ROWS_ON_ONE_SHEET ? " short" : "", caption, number,
                            number);
-    markup_append(out, table_caption(block));
+    g_autofree char *text = table_caption(block);
+    markup_append(out, text);
     g_string_append_printf(
         out, "</%s>\n<div class=\"scroll\" tabindex=\"0\" role=\"group\" aria-labelledby=\"t%u\"><table><thead>",
         caption, number);
@@ -374,6 +375,17 @@ static void contents_write(struct html *html, const GPtrArray *reports, const ch
     g_string_append(out, "</ol></nav>\n");
 }
 
+static char *page_title(const GPtrArray *reports)
+{
+    enum { NAMED_MAX = 2 };
+    GString *title = g_string_new(NULL);
+    for (guint i = 0; i < MIN(reports->len, NAMED_MAX); i++)
+        g_string_append_printf(title, "%s%s", i > 0 ? " · " : "", ((const struct report *)reports->pdata[i])->title);
+    if (reports->len > NAMED_MAX)
+        g_string_append_printf(title, " · and %u more", reports->len - NAMED_MAX);
+    return g_string_free(title, FALSE);
+}
+
 static char *script_hash(const char *script)
 {
     guint8 digest[32];
@@ -391,10 +403,8 @@ bool page_html(GString *out, const GPtrArray *reports)
     if (script == NULL)
         return false;
     struct html html = {.out = out, .level = reports->len > 1 ? 2 : 1};
-    const struct report *first = reports->pdata[0];
     g_autofree char *hash = script_hash(script);
-    g_autofree char *title =
-        reports->len > 1 ? g_strdup_printf("Report of %u results", reports->len) : g_strdup(first->title);
+    g_autofree char *title = page_title(reports);
     g_string_append_printf(out,
                            "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
                            "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; img-src data:; "

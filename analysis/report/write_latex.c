@@ -314,9 +314,9 @@ static void report_write(GString *out, const struct report *report)
                 g_string_append_printf(notes, " %s", text);
         }
         g_autofree char *study = study_words(report, block);
-        g_autofree char *caption =
-            g_strconcat(block->table.scorecards != NULL ? "Loss, availability and latency. " : "", block->text,
-                        g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
+        bool lacks_title = block->table.scorecards != NULL && !g_str_has_prefix(block->text, SCORECARD_CAPTION);
+        g_autofree char *caption = g_strconcat(lacks_title ? "Loss, availability and latency. " : "", block->text,
+                                               g_str_has_suffix(block->text, ".") ? " " : ". ", study, NULL);
         struct page_table table = block->table;
         table.cells = cells;
         for (guint first = 1; first < page_table_rows(&table); first += ROWS_OF_A_FLOAT)

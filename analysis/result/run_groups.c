@@ -1,10 +1,9 @@
-/* Splits the results of runs at a gap that takes up much of their range, and stores the two groups in result.json. */
+/* Splits the results of runs at a gap that takes up much of their range, and reads such groups from result.json. */
 #include "analysis/result/run_groups.h"
 
 #include <math.h>
 #include <stdlib.h>
 
-#include "analysis/result/json.h"
 #include "analysis/result/result.h"
 
 enum { RUNS_MIN = 6, GROUP_RUNS_MIN = 2 };
@@ -35,18 +34,6 @@ bool run_groups_find(double *values, size_t count, struct run_group ret[2])
             return true;
         }
     return false;
-}
-
-void run_groups_json(struct json *json, enum score_id row, const struct run_group groups[2])
-{
-    json_open(json, score_rows[row].key, '[');
-    for (int i = 0; i < 2; i++) {
-        json_open(json, NULL, '{');
-        json_number(json, "runs", groups[i].runs);
-        json_number(json, "mean", groups[i].mean);
-        json_close(json, '}');
-    }
-    json_close(json, ']');
 }
 
 bool run_groups_read(struct json_object *entry, enum score_id row, struct run_group ret[2])

@@ -10,8 +10,7 @@ struct run_group {
 
 /* Sorts the values. Returns whether they form two groups, of which the lower one comes first. */
 bool run_groups_find(double *values, size_t count, struct run_group ret[2]);
-/* Writes one row of an entry's member `run_groups`. */
-void run_groups_json(struct json *json, enum score_id row, const struct run_group groups[2]);
+/* Reads one row of an entry's member `run_groups`. */
 bool run_groups_read(struct json_object *entry, enum score_id row, struct run_group ret[2]);
 
 #endif

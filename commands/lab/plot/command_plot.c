@@ -6,6 +6,7 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/report/report.h"
+#include "analysis/result/score_ranking.h"
 #include "commands/cli/cli.h"
 #include "sim/scenario/keys.h"
 
@@ -59,11 +60,8 @@ static int figure_write(const struct drawing *drawing, const struct figure_kind 
     for (size_t i = 0; i < count; i++)
         report_labelled(report, BLOCK_CODE, "written", "%s", files[i].path);
     g_autoptr(GString) caption = g_string_new(drawing->caption->str);
-    for (guint i = 0; i < drawing->notes->len; i++)
-        if (strstr(caption->str, drawing->notes->pdata[i]) == NULL)
-            g_string_append_printf(caption, " %s", (const char *)drawing->notes->pdata[i]);
-    for (guint i = 0; options->wheres[i] != NULL; i++)
-        g_string_append_printf(caption, " Only %s.", options->wheres[i]);
+    for (guint i = 0; drawing->notes_moved && i < drawing->notes->len; i++)
+        g_string_append_printf(caption, " %s", (const char *)drawing->notes->pdata[i]);
     if (caption->len > 0)
         report_labelled(report, BLOCK_CODE, "caption", "%s", caption->str);
     if (!drawing->notes_moved && g_str_equal(format, "pdf") && strstr(script, "\nnote = (") != NULL)
@@ -171,16 +169,21 @@ static bool texts_check(const struct figure_texts *texts, const struct plot_opti
     return false;
 }
 
-static char *finding_text(const struct drawing *drawing, const struct figure_kind *kind, const struct results *results)
+/* A plot without a report also needs the setup, which is one sentence if the caption has room for it. */
+static void caption_complete(struct drawing *drawing, const struct figure_kind *kind, const struct results *results,
+                             const struct plot_options *options)
 {
-    if (drawing->measures != NULL || !figure_shows_whole_result(kind, results))
-        return caption_finding(drawing, kind, results);
-    struct report *report = report_read(results->directories->pdata[0], (struct page_wishes){0}, &(int){0});
-    if (report == NULL)
-        return g_strdup("");
-    char *finding = report_finding(report);
-    report_free(report);
-    return finding;
+    g_autofree char *chosen = g_strjoinv("; ", (GStrv)(guintptr)options->wheres);
+    if (*chosen != '\0')
+        figure_method(drawing, "Only %s.", chosen);
+    g_autoptr(GString) setup = g_string_new(NULL);
+    g_autofree char *shared = results->directories->len == 1 ? shared_setup_words(results->trees->pdata[0]) : NULL;
+    g_string_replace(g_string_append(setup, shared != NULL ? shared : ""), ". Setup:", "; setup:", 1);
+    if (setup->len > 0 && drawing->methods < METHODS_MAX)
+        figure_method(drawing, "%s", setup->str);
+    g_autofree char *finding = caption_finding(drawing, kind, results, NULL);
+    if (finding != NULL)
+        g_string_prepend(g_string_prepend_c(drawing->caption, ' '), finding);
 }
 
 static int results_draw(struct drawing *drawing, struct results *results, const struct plot_options *options)
@@ -211,16 +214,13 @@ static int results_draw(struct drawing *drawing, struct results *results, const 
         }
     drawing->fault = fault_chosen(kind, options);
     int status = kind->draw(drawing, results);
-    faults_note(drawing, results);
-    scale_note(drawing, results);
+    caveats_note(drawing, results);
     if (status == EXIT_HELD && !texts_check(drawing->texts, options))
         return EXIT_USAGE;
-    injected_caption_append(drawing->caption, results);
     if (status != EXIT_HELD)
         return status;
-    g_autofree char *finding = finding_text(drawing, kind, results);
-    g_string_erase(drawing->caption, 0, (gssize)strspn(drawing->caption->str, " "));
-    g_string_prepend(drawing->caption, finding);
+    injected_note(drawing, results);
+    caption_complete(drawing, kind, results, options);
     if (options->data)
         figure_table_complete(drawing, kind, results);
     return figure_write(drawing, kind, options);

@@ -187,7 +187,7 @@ static void tables_label(struct report *report, const char *directory)
         }
         g_ptr_array_unref(block->table.cells);
         block->table.cells = cells;
-        g_autofree char *caption = caption_labelled(&drawing, table_caption(block));
+        g_autofree char *plain = table_caption(block), *caption = caption_labelled(&drawing, plain);
         g_free(block->text);
         block->text = g_strconcat(caption, warns ? " " : NULL, faults, NULL);
         if (table_has_bound(&block->table))

@@ -25,6 +25,7 @@ struct deciding {
     const GPtrArray *experiments;
     struct grid grid;
     GArray *claims;
+    guint64 events;      /* for all claims, and as many for all groups of runs */
     guint64 events_each; /* claim */
 };
 
@@ -440,7 +441,7 @@ static void long_wait_json(struct json *json, const struct pair *pair, struct tr
         is_long && scenario.fault_count > 0 ? trial_run(trial, pair->worse->shape, worst->seed) : NULL;
     if (run == NULL)
         return;
-    struct timeout_proof *proof = timeout_prove_side(&scenario, run, trial->row != SCORE_PUBLISH_OUTAGE,
+    struct timeout_proof *proof = timeout_prove_side(&scenario, run, NULL, trial->row != SCORE_PUBLISH_OUTAGE,
                                                      MIN(trial->events_left, EVENTS_FACTOR * run->totals.events));
     timeout_json(json, &scenario, proof);
     timeout_proof_free(proof);
@@ -507,20 +508,71 @@ static void row_json(struct json *json, const struct deciding *deciding, enum sc
         plateau_json(json, deciding, row, index);
 }
 
-/* Only exact values can form groups. */
-static void groups_json(struct json *json, const GPtrArray *runs, enum score_id row)
+/* ---- two groups of runs ---- */
+
+static const struct run_result *run_nearest(const GPtrArray *runs, enum score_id row, double value)
 {
+    const char *path = score_rows[row].path;
+    const struct run_result *nearest = runs->pdata[0];
+    for (guint i = 1; i < runs->len; i++)
+        if (fabs(result_value(runs->pdata[i], path) - value) < fabs(result_value(nearest, path) - value))
+            nearest = runs->pdata[i];
+    return nearest;
+}
+
+/* Writes the timeout that separates a typical slow run from a typical fast one, if one does. */
+static void separation_json(struct json *json, const struct deciding *deciding, const struct experiment *experiment,
+                            enum score_id row, const struct run_group groups[2])
+{
+    struct trial trial = {row, run_nearest(experiment->results, row, groups[1].mean),
+                          run_nearest(experiment->results, row, groups[0].mean),
+                          deciding->events / deciding->experiments->len / 2}; /* for each side */
+    struct scenario scenario = *experiment->scenario;
+    if (scenario_is_real(&scenario) || scenario.fault_count == 0)
+        return;
+    struct run_result *slow = trial_run(&trial, experiment->shape, trial.worse->seed);
+    struct run_result *fast = slow != NULL ? trial_run(&trial, experiment->shape, trial.better->seed) : NULL;
+    if (fast != NULL) {
+        struct side root = side_read(deciding->base, experiment->scenario);
+        scenario.tree = root.filled; /* a point of a sweep has none */
+        bool delivery = row != SCORE_PUBLISH_OUTAGE && row != SCORE_PUBLISH_STOP;
+        struct timeout_proof *proof = timeout_prove_side(&scenario, slow, fast, delivery, trial.events_left);
+        timeout_json(json, &scenario, proof);
+        timeout_proof_free(proof);
+        tree_free(root.written);
+        tree_free(root.filled);
+    }
+    run_result_free(slow);
+    run_result_free(fast);
+}
+
+/* Only exact values can form groups. With `explains`, it seeks their cause. Returns whether there are groups. */
+static bool groups_json(struct json *json, const struct deciding *deciding, const struct experiment *experiment,
+                        enum score_id row, bool explains)
+{
+    const GPtrArray *runs = experiment->results;
     g_autofree double *values = g_new(double, runs->len);
     for (guint i = 0; i < runs->len; i++) {
         const struct run_result *run = runs->pdata[i];
         struct measure measure = measures_get(run->measures, score_rows[row].path);
         if (isnan(measure.value) || measure.range.censored != 0)
-            return;
+            return false;
         values[i] = measure.value;
     }
     struct run_group groups[2];
-    if (run_groups_find(values, runs->len, groups))
-        run_groups_json(json, row, groups);
+    if (!run_groups_find(values, runs->len, groups))
+        return false;
+    json_open(json, score_rows[row].key, '[');
+    for (int slow = 0; slow < 2; slow++) {
+        json_open(json, NULL, '{');
+        json_number(json, "runs", groups[slow].runs);
+        json_number(json, "mean", groups[slow].mean);
+        if (slow && explains)
+            separation_json(json, deciding, experiment, row, groups);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+    return true;
 }
 
 struct deciding *deciding_new(const GPtrArray *experiments, const struct scenario *base)
@@ -544,7 +596,8 @@ struct deciding *deciding_new(const GPtrArray *experiments, const struct scenari
     }
     struct deciding deciding = {base, experiments, grid, .claims = claims_find(&grid)};
     g_array_set_size(deciding.claims, MIN(deciding.claims->len, SCORE_FINDINGS_MAX));
-    deciding.events_each = MAX(events / 100 * EVENTS_PERCENT, EVENTS_LEAST) / MAX(deciding.claims->len, 1);
+    deciding.events = MAX(events / 100 * EVENTS_PERCENT, EVENTS_LEAST);
+    deciding.events_each = deciding.events / MAX(deciding.claims->len, 1);
     return g_memdup2(&deciding, sizeof deciding);
 }
 
@@ -565,8 +618,8 @@ void deciding_json(struct json *json, const struct deciding *deciding, guint ind
     json_open(json, "run_groups", '{');
     for (enum score_id row = 0; row < SCORE_ROWS; row++)
         if (score_is_outage(row)) {
-            groups_json(json, experiment->results, row);
-            groups_json(json, experiment->results, score_stop_of(row));
+            bool split = groups_json(json, deciding, experiment, row, true);
+            groups_json(json, deciding, experiment, score_stop_of(row), !split);
         }
     json_close(json, '}');
 }

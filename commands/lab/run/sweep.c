@@ -3,19 +3,42 @@
 
 #include <stdio.h>
 
+#include "analysis/measures/latency_bins.h"
 #include "analysis/result/result.h"
 #include "commands/cli/cli.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
 
+/* The points share the runs that the file counts. A further column has the number of the point, from 1. */
+static char *sweep_histograms(const GPtrArray *experiments)
+{
+    GString *text = g_string_new(NULL);
+    for (guint point = 0; point < experiments->len; point++) {
+        const GPtrArray *results = ((const struct experiment *)experiments->pdata[point])->results;
+        g_autoptr(GPtrArray) runs = g_ptr_array_new();
+        for (guint i = 0; i < MIN(results->len, HISTOGRAM_RUNS_MAX / experiments->len); i++)
+            if (((const struct run_result *)results->pdata[i])->latencies != NULL)
+                g_ptr_array_add(runs, ((const struct run_result *)results->pdata[i])->latencies);
+        g_autofree char *csv = latency_bins_csv(runs);
+        g_auto(GStrv) lines = g_strsplit(g_strchomp(csv), "\n", -1);
+        if (point == 0)
+            g_string_append_printf(text, "%s,point\n", lines[0]);
+        for (char **line = lines + 1; *line != NULL; line++)
+            g_string_append_printf(text, "%s,%u\n", *line, point + 1);
+    }
+    return g_string_free(text, FALSE);
+}
+
 static int sweep_write(const struct sweep *sweep, const char *directory, const char *json)
 {
     g_autoptr(GPtrArray) recordings = recordings_new();
     recordings_take(recordings, sweep->base, sweep->base->source);
     g_autofree char *source = scenario_source(sweep->base, sweep->seed);
+    g_autofree char *histograms = sweep_histograms(sweep->experiments);
     const struct result_file files[] = {{.name = "result.json", .text = json},
                                         {.name = "scenario.yaml", .text = source},
+                                        {.name = HISTOGRAMS_FILE, .text = histograms},
                                         resume_stamp(sweep->resume),
                                         {.name = "runs.csv", .write = result_runs_csv, .content = sweep->experiments}};
     return files_store(sweep->request, directory, files, G_N_ELEMENTS(files), recordings);

@@ -191,9 +191,10 @@ struct timeout_proof *timeout_prove(const struct scenario *scenario, const struc
 /* The same within the budget of a command. */
 struct timeout_proof *timeout_prove_within(const struct scenario *scenario, const struct run_result *run,
                                            guint64 events_max, struct rerun_budget *budget);
-/* The same for the longest outage of publishing, or of delivery. */
-struct timeout_proof *timeout_prove_side(const struct scenario *scenario, const struct run_result *run, bool delivery,
-                                         guint64 events_max);
+/* The same for the longest outage of publishing, or of delivery. With a `faster` run of the same scenario, a shorter
+ * timeout must close two thirds of the gap between their outages. */
+struct timeout_proof *timeout_prove_side(const struct scenario *scenario, const struct run_result *run,
+                                         const struct run_result *faster, bool delivery, guint64 events_max);
 #define TIMEOUT_LONG_NS (5 * NS_PER_S) /* a shorter outage is not worth a repetition */
 void timeout_proof_free(struct timeout_proof *proof);
 /* Writes the member `timeout`, unless the proof is NULL. */

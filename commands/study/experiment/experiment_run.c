@@ -356,9 +356,9 @@ static void *series_perform(void *context, const struct task *task)
     struct series *series = context;
     struct experiment *experiment = task_experiment(series, task);
     bool compact = !task_needs_details(series, task);
+    guint sharing = experiment->scenario->varied_count > 0 ? series->experiments->len : 1; /* the points of a sweep */
     struct run_detail detail = {.names = compact ? g_atomic_pointer_get(&experiment->names) : NULL,
-                                .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX &&
-                                             experiment->scenario->varied_count == 0,
+                                .latencies = task->seed - series->first < HISTOGRAM_RUNS_MAX / sharing,
                                 .underway = series->underway,
                                 .beginning = series->single && !compact && experiment->scenario->fault_count > 0};
     bool may_cut = series->single || scenario_is_real(experiment->scenario);

@@ -48,6 +48,7 @@ struct search {
     GArray *occurrences;
     guint64 events_left;
     struct rerun_budget *budget;
+    struct search *faster; /* of a run with a shorter outage, which the timeout must not explain; or NULL */
 };
 
 struct timeout_proof {
@@ -240,8 +241,28 @@ static struct run_result *repetition_run(const struct search *search, const stru
     return result;
 }
 
-/* How much of the outage remains if these suspects are short. AMOUNT_UNKNOWN: the scenario forbids their values, or the
- * repetition did not end. */
+static int64_t remaining_in(struct search *search, const struct scenario *changed)
+{
+    struct run_result *result =
+        repetition_run(search, changed, harm_settled_ns(&search->outage, search->scenario), search->events_left);
+    bool ended = result != NULL && result->measures != NULL && !reaches_drain(&search->outage, changed, result);
+    int64_t left_ns = ended ? harm_amount_in(&search->outage, changed, result) : AMOUNT_UNKNOWN;
+    search->events_left -= result != NULL ? MIN(result->totals.events, search->events_left) : 0;
+    run_result_free(result);
+    return left_ns;
+}
+
+/* Whether the outage, of which `left_ns` remain, is now about as short as the faster run's with the same change. */
+static bool gap_closes(const struct search *search, const struct scenario *changed, int64_t left_ns)
+{
+    int64_t faster_ns = search->faster->outage.amount, third_ns = (search->outage.amount - faster_ns) / 3;
+    if (faster_ns > 0 && left_ns - faster_ns <= third_ns)
+        faster_ns = remaining_in(search->faster, changed);
+    return faster_ns != AMOUNT_UNKNOWN && left_ns - faster_ns <= third_ns;
+}
+
+/* How much of the outage remains if these suspects are short; all of it if they do not close the gap. AMOUNT_UNKNOWN:
+ * the scenario forbids their values, or the repetition did not end. */
 static int64_t remaining_with(struct search *search, const struct suspect *suspects, guint count)
 {
     bool beats_faster;
@@ -249,12 +270,9 @@ static int64_t remaining_with(struct search *search, const struct suspect *suspe
     struct scenario *changed = may_run ? scenario_with(search, suspects, count, &beats_faster) : NULL;
     if (changed == NULL)
         return AMOUNT_UNKNOWN;
-    struct run_result *result =
-        repetition_run(search, changed, harm_settled_ns(&search->outage, search->scenario), search->events_left);
-    bool ended = result != NULL && result->measures != NULL && !reaches_drain(&search->outage, changed, result);
-    int64_t left_ns = ended ? harm_amount_in(&search->outage, changed, result) : AMOUNT_UNKNOWN;
-    search->events_left -= result != NULL ? MIN(result->totals.events, search->events_left) : 0;
-    run_result_free(result);
+    int64_t left_ns = remaining_in(search, changed);
+    if (search->faster != NULL && left_ns != AMOUNT_UNKNOWN && !gap_closes(search, changed, left_ns))
+        left_ns = search->outage.amount;
     scenario_free(changed);
     return left_ns;
 }
@@ -385,15 +403,18 @@ static struct timeout_proof *proof_new(const struct search *search, const struct
 
 /* `kinds` has a bit for each enum harm_scope. */
 static struct timeout_proof *timeout_prove_among(const struct scenario *scenario, const struct run_result *run,
-                                                 unsigned kinds, guint64 events_max, struct rerun_budget *budget)
+                                                 struct search *faster, unsigned kinds, guint64 events_max,
+                                                 struct rerun_budget *budget)
 {
     struct search search = {.scenario = scenario,
                             .run = run,
                             .outage = longest_outage(scenario, run, kinds),
                             .events_left = events_max,
-                            .budget = budget};
+                            .budget = budget,
+                            .faster = faster};
     guint spans = run->measures->fault_spans->len;
-    if (search.outage.amount < TIMEOUT_LONG_NS || scenario->tree == NULL || spans == 0 || spans >= SPANS_MAX ||
+    int64_t least_ns = faster != NULL ? faster->outage.amount + 1 : TIMEOUT_LONG_NS;
+    if (search.outage.amount < least_ns || scenario->tree == NULL || spans == 0 || spans >= SPANS_MAX ||
         queue_was_down(&search))
         return NULL;
     g_autoptr(GArray) occurrences = occurrences_of(scenario, run->measures);
@@ -415,20 +436,25 @@ static struct timeout_proof *timeout_prove_among(const struct scenario *scenario
 
 struct timeout_proof *timeout_prove(const struct scenario *scenario, const struct run_result *run, guint64 events_max)
 {
-    return timeout_prove_among(scenario, run, ~0u, events_max, &(struct rerun_budget){0});
+    return timeout_prove_among(scenario, run, NULL, ~0u, events_max, &(struct rerun_budget){0});
 }
 
 struct timeout_proof *timeout_prove_within(const struct scenario *scenario, const struct run_result *run,
                                            guint64 events_max, struct rerun_budget *budget)
 {
-    return timeout_prove_among(scenario, run, ~0u, events_max, budget);
+    return timeout_prove_among(scenario, run, NULL, ~0u, events_max, budget);
 }
 
-struct timeout_proof *timeout_prove_side(const struct scenario *scenario, const struct run_result *run, bool delivery,
-                                         guint64 events_max)
+struct timeout_proof *timeout_prove_side(const struct scenario *scenario, const struct run_result *run,
+                                         const struct run_result *faster, bool delivery, guint64 events_max)
 {
     unsigned kinds = 1u << (delivery ? HARM_DELIVERY : HARM_PUBLISH);
-    return timeout_prove_among(scenario, run, kinds, events_max, &(struct rerun_budget){0});
+    struct rerun_budget budget = {0};
+    g_autoptr(GArray) occurrences = faster != NULL ? occurrences_of(scenario, faster->measures) : NULL;
+    struct search other = {scenario, faster, .occurrences = occurrences, .events_left = events_max, .budget = &budget};
+    if (faster != NULL)
+        other.outage = longest_outage(scenario, faster, kinds);
+    return timeout_prove_among(scenario, run, faster != NULL ? &other : NULL, kinds, events_max, &budget);
 }
 
 void timeout_proof_free(struct timeout_proof *proof)
