@@ -29,6 +29,8 @@ const char *check_unsupported(const struct world_shape *shape);
 bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault);
 /* A fault that no search tests, so that the check can only fail or be unsure; NULL: none. */
 const struct scenario_fault *fault_preventing_pass(const struct world_shape *shape);
+/* Whether a fault of the scenario stands for the faults that this key below `check` limits, such as "kills". */
+bool bound_is_needed(const struct world_shape *shape, const char *key);
 /* Names a fault or a rule that the search has not exercised, with a remedy; NULL: none. Free it with g_free(). */
 char *checked_unexercised(const struct checked *checked);
 /* Raises the default numbers of messages and clients to those that the rules of the scenario need, if they are small.
@@ -56,5 +58,19 @@ void counterexample_json(struct json *json, const char *key, const struct world_
 /* What the broken property of a trace expected, and what happened. */
 struct mismatch counterexample_mismatch(const struct world_shape *shape, const struct world_snapshot *start,
                                         const struct check_trace *trace);
+/* For repeating the trace. It borrows all three. */
+struct trace_source counterexample_source(struct world_shape *shape, const struct world_snapshot *start,
+                                          const struct check_trace *trace);
+
+/* ---- own_faults.c ---- */
+
+/* After a violation, looks for one without faults, or with the scenario's own. `options` are those of the check. */
+void own_faults_prefer(struct checked *checked, struct check_options options);
+/* A bit for the kind of fault in this action; 0: it has none. */
+unsigned action_faults(const struct world_shape *shape, const struct action *action);
+void trace_faults_json(struct json *json, const struct world_shape *shape, const struct check_trace *trace);
+
+/* key_actions.c: writes the member `key_actions` if the violation concerns a message. */
+void key_actions_json(struct json *json, const struct checked *checked, const struct check_trace *trace);
 
 #endif

@@ -320,6 +320,16 @@ static bool stops_nodes(const struct scenario *scenario)
     return false;
 }
 
+/* A silent node also loses its clients. */
+bool bound_is_needed(const struct world_shape *shape, const char *key)
+{
+    const struct scenario *scenario = shape->scenario;
+    if (g_str_equal(key, "stops"))
+        return stops_nodes(scenario);
+    return needs_sum(shape, scenario->fault_count, key) > 0 ||
+           (g_str_equal(key, "disconnects") && needs_sum(shape, scenario->fault_count, "suspicions") > 0);
+}
+
 void bounds_fit(struct scenario **scenario)
 {
     struct world_shape *shape = shape_new(*scenario, SHAPE_CHECK);

@@ -159,8 +159,11 @@ static void json_trace(struct json *json, const char *name, const struct checked
     }
     if (trace->differs != 0)
         json_unsigned(json, "replay_differs_at", trace->differs);
-    if (!checked->running)
+    trace_faults_json(json, checked->shape, trace);
+    if (!checked->running) {
+        key_actions_json(json, checked, trace);
         counterexample_json(json, "story", checked->shape, checked->start, trace);
+    }
     json_close(json, '}');
 }
 

@@ -238,6 +238,8 @@ static void checked_run(struct checked *checked, const struct check_command_opti
     check_run(checked->shape, &check, &checked->result);
     checked->running = false;
     checked->seconds = checked_elapsed(checked);
+    checked->began_us = g_get_monotonic_time();
+    own_faults_prefer(checked, check);
     progress_end(&searching.progress);
 }
 
@@ -345,8 +347,9 @@ static const char about[] =
     "seconds. The last stage tries to cover every order, which works for small scenarios. Set other bounds under\n"
     "'check:' in the scenario; see 'crashq list keys --all'.\n"
     "\n"
-    "Prints what the search covered, and a counterexample for each property that can be violated. Results are saved\n"
-    "in out/NAME-check: result.json and, after a violation, repro.yaml for 'crashq replay'.\n"
+    "Prints what the search covered, and a counterexample for each property that can be violated. A failure is shown\n"
+    "without faults, or with the scenario's own kinds, if a short search finds that. --verbose shows all its steps.\n"
+    "Results are saved in out/NAME-check: result.json and, after a violation, repro.yaml for 'crashq replay'.\n"
     "\n"
     "A check can test expectations that forbid lost, dropped or duplicated messages, or failed publishes. These\n"
     "pass only if the search exercised every fault and queue policy in the scenario. Other expectations are UNSURE.\n"

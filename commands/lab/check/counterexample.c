@@ -230,6 +230,16 @@ void counterexample_json(struct json *json, const char *key, const struct world_
     world_free(world);
 }
 
+struct trace_source counterexample_source(struct world_shape *shape, const struct world_snapshot *start,
+                                          const struct check_trace *trace)
+{
+    return (struct trace_source){.shape = shape,
+                                 .actions = trace->actions,
+                                 .action_count = trace->length,
+                                 .property = trace_name(trace),
+                                 .start = start};
+}
+
 struct mismatch counterexample_mismatch(const struct world_shape *shape, const struct world_snapshot *start,
                                         const struct check_trace *trace)
 {

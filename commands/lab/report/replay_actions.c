@@ -47,11 +47,7 @@ static bool action_replay_open(struct action_replay *ret, const struct subject *
     if (!subject->wishes.stories || count == 0 || ret->trace.property == PROPERTY_COUNT ||
         !reproducer_open(&ret->run, subject, REPRO_LISTED) || !check_start(ret->run.scenario, &ret->start, NULL))
         return false;
-    ret->source = (struct trace_source){.shape = stored_run_source(&ret->run).shape,
-                                        .actions = ret->actions,
-                                        .action_count = count,
-                                        .property = trace_name(&ret->trace),
-                                        .start = ret->start};
+    ret->source = counterexample_source(stored_run_source(&ret->run).shape, ret->start, &ret->trace);
     for (guint i = 0; i < count; i++)
         if (!action_parse(ret->run.shape, field_text(field_item(stored, "actions", i), ""), &ret->actions[i],
                           &(size_t){0}))

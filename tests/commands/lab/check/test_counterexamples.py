@@ -1,0 +1,58 @@
+"""crashq check shows the scenario's own faults, and only the steps that matter."""
+import pathlib
+import re
+
+CASES = pathlib.Path(__file__).with_name("cases")
+SMALL = {"duration": "1s", "queues": {"q": {}}, "producers": {"p": {"queue": "q", "every": "300ms"}}, "consumers": {"c": {"queue": "q"}},
+         "check": {"messages": 1, "faults": 1}, "expect": {"lost": 0}}
+
+
+def steps(text):
+    return re.findall(r"(?m)^ +\d+  .*", text)
+
+
+def test_the_scenarios_own_fault_comes_first(crashq):
+    text = crashq("check", CASES / "transient-fanout.yaml", "--jobs", 1, status=1).stdout
+    assert crashq.result()["trace"]["faults"] == [{"kind": "kill", "listed": True}]
+    assert "in audit is lost" in text and "power" not in text
+    assert crashq.result()["bounds"]["power_offs"] == "any"
+    assert "with identical events" in crashq("replay", "out/latest", status=1).stdout
+
+
+def test_another_fault_still_fails_and_is_called_so(crashq):
+    crashq.write("s.yaml", SMALL | {"queues": {"q": {"fsync": "never"}}, "faults": [{"at": "500ms", "kill": "n1", "restart": "10ms"}]})
+    text = crashq("check", "s.yaml", "--jobs", 1, status=1).stdout
+    assert crashq.result()["trace"]["faults"] == [{"kind": "power-off", "listed": False}]
+    crashq("check", "s.yaml", "--jobs", 1, *re.search(r"--set \S+=0", text)[0].split())
+
+
+def test_it_says_when_no_fault_is_needed(crashq):
+    """A power loss is the shortest way to lose a message here, but the worker also drops some."""
+    crashq.write("s.yaml", SMALL | {"queues": {"q": {"fsync": "never"}}, "expect": {"lost": 0, "messages.dropped": 0},
+                                    "consumers": {"c": {"queue": "q", "reject": {"probability": "10%", "requeue": False}}}})
+    text = crashq("check", "s.yaml", "--jobs", 1, status=1).stdout
+    assert crashq.result()["trace"]["faults"] == [] and "without any fault." in text
+
+
+def test_only_the_fault_and_the_steps_of_the_message_are_shown(crashq):
+    shown = steps(crashq("check", CASES / "log-consumer.yaml", "--jobs", 1, status=1).stdout)
+    assert len(shown) <= 15 and sum("processed api.1/1" in step for step in shown) == 2
+    assert any("reader.1 killed" in step for step in shown) and not any("api.1/2" in step or "a note" in step for step in shown)
+    every = steps(crashq("report", "out/latest", "--verbose").stdout)
+    assert len(every) == len(crashq.result()["trace"]["story"]["steps"]) - 1 > 50
+    assert "replicates a note" in crashq("report", "out/latest", "--as", "markdown").stdout.split("All steps")[1]
+
+
+def test_a_pass_counts_its_sample_runs(crashq):
+    verdict = crashq("check", crashq.write("s.yaml", SMALL), "--jobs", 1).stdout.splitlines()[1]
+    assert verdict.startswith("PASS") and f"; {crashq.result()['sample']['runs']} sample runs agree" in verdict
+    verdict = crashq("check", "s.yaml", "--jobs", 1, "--set", "expect={}").stdout.splitlines()[1]
+    assert "sample" not in crashq.result() and verdict.endswith("no sample runs")
+
+
+def test_a_permitted_loss_is_described_in_plain_words(crashq):
+    crashq("check", crashq.write("s.yaml", SMALL | {"queues": {"q": {"fsync": "never"}}, "expect": {}}), "--jobs", 1)
+    page = crashq("report", "out/latest", "--as", "markdown").stdout
+    assert "after a power loss.\n- Allowed: These settings do not promise durability.\n" in page
+    assert "Broken:" not in page and "no guarantee breaks" not in page
+    assert re.search(r"missed state is 1 in 10\S+\d\d\.", page)
