@@ -80,7 +80,7 @@ static char *end_words(enum period_id row, double value, double end)
 {
     double scaled = end * scale_of(row, value).factor;
     if (is_tiny(row, value) && end > 0)
-        return period_number_words(row, end);
+        return period_rows[row].unit == MEASURE_SHARE ? odds_words(end) : period_number_words(row, end);
     return digits_words(row, is_tiny(row, scaled) ? 0 : scaled);
 }
 

@@ -131,7 +131,10 @@ static void diagram_write(struct html *html, const struct page_block *block)
                            " alt=\"Sequence diagram of the events that the next table lists\"></picture>\n"
                            "<figcaption><b>Figure %u.</b> ",
                            ++html->figures);
-    element(out, "", block->text, "</figcaption></figure>\n");
+    g_autofree char *caption = g_strdup(block->text);
+    if (g_str_has_suffix(caption, ":")) /* it introduces the table, but stands below the diagram */
+        caption[strlen(caption) - 1] = '.';
+    element(out, "", caption, "</figcaption></figure>\n");
     g_string_append(out, "<details class=\"events\"><summary>The events as a table</summary>\n");
     table_write(html, block, false);
     g_string_append(out, "</details>\n");

@@ -38,6 +38,7 @@ struct shrinking {
     guint64 real_runs_max;         /* ... of a workload, whose candidates get one seed; otherwise 0 */
     bool drawn;                    /* see shrink_drawn() */
     const struct tree_node *fixed; /* the settings that each candidate keeps, or NULL */
+    bool keeps_design;             /* ... which are the whole design */
     const struct profile *profile; /* which each candidate keeps; NULL: any */
     struct failure failure;
     const char *check_cause; /* instead of `failure`, if the scenario is that of a check */

@@ -466,10 +466,10 @@ static struct shrunk *shrunk_new(struct shrinking *shrinking)
 }
 
 /* A design is compared with all its defaults, because some depend on other keys. The list of changes omits them. */
-static struct shrunk *written_reduce(struct shrinking *shrinking, bool keeps_design)
+static struct shrunk *written_reduce(struct shrinking *shrinking)
 {
     struct tree_node *whole = design_extract(shrinking->tree);
-    shrinking->fixed = keeps_design ? whole : NULL;
+    shrinking->fixed = shrinking->keeps_design ? whole : NULL;
     all_defaults_remove(shrinking);
     struct tree_node *written = design_extract(shrinking->tree);
     shrinking_reduce(shrinking);
@@ -499,7 +499,8 @@ struct shrunk *shrink_run(const struct scenario *scenario, guint64 seed, unsigne
         scenario_free(named);
         original_locate(&shrinking, shape, result);
         shrinking.events = result->totals.events;
-        shrunk = written_reduce(&shrinking, flags & SHRINK_KEEP_DESIGN);
+        shrinking.keeps_design = flags & SHRINK_KEEP_DESIGN;
+        shrunk = written_reduce(&shrinking);
         g_free(shrinking.explained);
     }
     progress_end(&shrinking.runner.progress);

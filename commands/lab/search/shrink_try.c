@@ -107,11 +107,13 @@ static bool storm_repeats(const struct shrinking *shrinking, const struct run_re
     return shrinking->failure.expectation == NULL || run_has_storm(result) == shrinking->failure.in_storm;
 }
 
-/* Without this test, a delay by a fault would shrink to an overload. */
+/* Without this test, a delay by a fault would shrink to an overload. With less load on the same design, an overload
+ * can also shrink to a delay by a fault. */
 static bool faults_stay_needed(const struct shrinking *shrinking, const struct world_shape *shape,
                                const struct run_result *result)
 {
-    return !shrinking->failure.needs_faults || failure_needs_faults(&shrinking->failure, shape, result);
+    bool needed = shrinking->failure.needs_faults;
+    return (!needed && !shrinking->keeps_design) || failure_needs_faults(&shrinking->failure, shape, result) == needed;
 }
 
 static gboolean check_repeats(const struct shrinking *shrinking, const struct scenario *scenario)

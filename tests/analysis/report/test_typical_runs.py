@@ -25,19 +25,19 @@ def test_the_example_is_typical_and_two_groups_get_their_setting(crashq):
     fast = sum(outage < 4 for outage in [*lazy.values(), *sync.values()])
     assert re.search(rf"(?m)^note .* in {fast} of their 40 runs .* connect timeout\.", text)
     setting = re.search(r"'connect-timeout: (\w+)'", text)[1]
-    crashq("run", "dies.yaml", "--only", "passive-sync", "--runs", 8, "--jobs", 1, "--set", f"producers.web.connect-timeout={setting}")
-    assert max(per_seed(crashq, "passive-sync", "outage.publish.longest").values()) < 4 < max(sync[one] for one in range(1, 9))
+    crashq("run", "dies.yaml", "--only", "passive-sync", "--runs", 4, "--jobs", 1, "--set", f"producers.web.connect-timeout={setting}")
+    assert max(per_seed(crashq, "passive-sync", "outage.publish.longest").values()) < 4 < max(sync[one] for one in range(1, 5))
 
 
 def test_a_timeout_that_shortens_both_groups_does_not_separate_them(crashq):
     """Each failover waits 3 s for the detector. An alarm then prolongs some by 3 s."""
-    alarm = {"when": {"event": "elected", "nth": 2}, "alarm": "n3", "for": "empirical(waits.csv)"}
+    alarm = {"when": {"event": "elected"}, "alarm": "n3", "for": "empirical(waits.csv)"}
     producer = {"queue": "q", "every": "100ms", "connect-timeout": "100ms", "retry": {"backoff": "50ms..50ms"}}
     crashq.write("s.yaml", {"duration": "10s", "faults": [{"at": "1s", "power-off": "n1", "restart": "8s"}, alarm],
                             "cluster": {"nodes": 3, "detector": {"timeout": "300ms", "misses": 10}, "client-detector": {"timeout": "200ms"}},
                             "queues": {"q": {"replication": "passive"}}, "producers": {"p": producer}, "drain": {"for": "1s"},
                             "variants": {"one": {}, "other": {"network.latency": "1ms"}}})
     crashq.write("waits.csv", "latency_ms\n100\n3500\n")
-    crashq("compare", "s.yaml", "--runs", 6, "--jobs", 1, status=(0, 3))
+    crashq("compare", "s.yaml", "--runs", 8, "--jobs", 1, status=(0, 3))
     groups = crashq.result()["variants"][0]["run_groups"]["publish_outage"]
     assert groups[1]["mean"] - groups[0]["mean"] > 3 and "timeout" not in groups[1]

@@ -5,7 +5,7 @@ import random
 import pytest
 from test_keep_design import design, stored
 
-FAILURES = 100 if os.environ.get("FULL_SIZE") else 2
+FAILURES = range(100) if os.environ.get("FULL_SIZE") else (0, 12)  # 12 also fails without its faults
 STORM = {"duration": "30s", "drain": {"for": "0s"}, "dependencies": {"db": {"concurrency": 1, "service": "200ms"}},
          "queues": {"jobs": {}}, "producers": {"web": {"queue": "jobs", "every": "300ms"}},
          "consumers": {"worker": {"queue": "jobs", "count": 10, "prefetch": 1, "calls": "db", "job-timeout": "1s",
@@ -50,7 +50,7 @@ def generated(rng):
     return scenario | {"consumers": {"c": consumer}, "faults": rng.sample(faults, rng.randint(1, 2))}
 
 
-@pytest.mark.parametrize("number", range(FAILURES))
+@pytest.mark.parametrize("number", FAILURES)
 def test_a_generated_failure_keeps_its_design_and_its_kind_of_cause(crashq, number):
     rng = random.Random(number)
     while crashq("run", crashq.write("drawn.yaml", generated(rng)), "--out", "long", "--force", status=(0, 1, 3)).returncode != 1:
