@@ -232,7 +232,7 @@ bool faults_are_alike(struct json_object *entry, struct json_object *other);
 struct json_object *faults_most_common(const GPtrArray *entries);
 /* A sentence about the entries with other faults; `names` has one for each. The caller frees it. NULL: none has. */
 char *faults_difference(const struct drawing *drawing, const GPtrArray *entries, const GPtrArray *names);
-/* After drawing: notes on what makes the variants hard to compare, such as other faults. It needs `drawing->plotted`. */
+/* After drawing: notes on what makes variants hard to compare, such as other faults. It needs `drawing->plotted`. */
 void caveats_note(struct drawing *drawing, const struct results *results);
 void deadlines_note(struct drawing *drawing, const char *path);
 

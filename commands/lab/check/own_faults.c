@@ -64,7 +64,7 @@ void trace_faults_json(struct json *json, const struct world_shape *shape, const
             continue;
         json_open(json, NULL, '{');
         json_string(json, "kind", kinds[i].name);
-        json_bool(json, "listed", listed >> i & 1);
+        json_bool(json, "listed", (listed >> i & 1) != 0);
         json_close(json, '}');
     }
     json_close(json, ']');
