@@ -6,26 +6,29 @@
  *
  *   down     actor    -                       1 or 0
  *   role     queue    node                    0: none, 1: leader, 2: candidate, 3: follower
- *   link     client   its connection slot     1 or 0
+ *   link     box      a connection slot       1 or 0: whether any of its clients has this connection
  *   fault    fault    -                       1 or 0
  *   reader   queue    member of a group       1 or 0: it reads this partition
  *   length   queue    with consumers, or -1   waiting messages
  *
- * A repeated run also has the members of animation_logs.c. The player goes from 0 to `end`, and is paused at `start`
- * first, which is the moment that a printed page shows. */
+ * `clients` lists the boxes of animation_clients.h. A repeated run also has the members of animation_logs.c and
+ * animation_flow.h. The player goes from 0 to `end`, and is paused at `start` first, which is the moment that a printed
+ * page shows. */
 #include "analysis/report/report.h"
 
 #include <math.h>
 
 #include "analysis/figure/figure.h"
 #include "analysis/measures/recorder.h"
+#include "analysis/report/animation_clients.h"
+#include "analysis/report/animation_flow.h"
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "sim/scenario/keys.h"
 #include "sim/world/shape_zones.h"
 
-enum { QUEUES_SHOWN = 12, PARTS_SHOWN = 200, CLIENTS_SHOWN = 4 };
+enum { QUEUES_SHOWN = 12, PARTS_SHOWN = 200 };
 enum { OUTAGES_SHOWN = 2000, ANIMATION_BYTES_MAX = 1200000, CHANGE_BYTES = 40 };
 enum shown_role { SHOWN_NONE, SHOWN_LEADER, SHOWN_CANDIDATE, SHOWN_FOLLOWER };
 
@@ -49,7 +52,8 @@ struct animation {
     const struct recorder *recorder;
     GArray *queues;              /* struct shown_queue */
     uint32_t worst;              /* the queue with the most harm */
-    bool *drawn;                 /* by actor: a client that the player shows */
+    struct client_boxes *boxes;  /* NULL: it shows no clients */
+    struct flow *flow;           /* NULL: none */
     struct animation_logs *logs; /* NULL: none */
     GArray *changes;             /* struct change */
     GHashTable *known;           /* text of a fault with its target -> 1 + its index */
@@ -109,40 +113,24 @@ static void queues_choose(struct animation *animation, struct json_object *queue
     }
 }
 
-/* Some producers and some consumers, those of the worst queue first. */
-static void clients_choose(struct animation *animation)
-{
-    const struct world_shape *shape = animation->shape;
-    guint counts[2] = {0};
-    for (int round = 0; round < 2; round++)
-        for (uint32_t actor = shape->node_count; actor < shape->actor_count; actor++) {
-            bool consumes = shape->actors[actor].kind == CLIENT_CONSUMER;
-            uint16_t group = shape->actors[actor].group;
-            uint32_t queue =
-                consumes ? shape->scenario->consumers[group].queue : shape->scenario->producers[group].queue;
-            bool is_publisher = !consumes && shape->scenario->producers[group].stage != 0; /* part of its worker */
-            if ((queue == animation->worst) == (round == 0) && actor != shape->guest && !is_publisher)
-                animation->drawn[actor] = counts[consumes]++ < CLIENTS_SHOWN;
-        }
-}
-
 struct animation *animation_new(const struct subject *subject, const struct world_shape *shape,
                                 const struct recorder *recorder)
 {
     struct animation *animation = g_new(struct animation, 1);
+    uint32_t actors = shape != NULL ? shape->actor_count + shape->scenario->dependency_count : 0;
     *animation = (struct animation){.shape = shape,
                                     .recorder = recorder,
                                     .queues = g_array_new(FALSE, FALSE, sizeof(struct shown_queue)),
                                     .changes = g_array_new(FALSE, FALSE, sizeof(struct change)),
                                     .known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
                                     .faults = {.text = g_string_new(NULL), .depth = 1, .first = TRUE, .one_line = TRUE},
-                                    .stopping = g_new0(uint32_t, shape != NULL ? shape->actor_count : 0),
-                                    .drawn = g_new0(bool, shape != NULL ? shape->actor_count : 0),
+                                    .stopping = g_new0(uint32_t, actors),
                                     .full_at = INFINITY};
     g_array_set_clear_func(animation->changes, change_clear);
     if (shape != NULL && recorder != NULL) {
         queues_choose(animation, field(subject->result, "queues"));
-        clients_choose(animation);
+        animation->boxes = client_boxes_new(shape);
+        animation->flow = flow_new(shape, recorder, field_number(subject->result, "time.simulated"));
     }
     return animation;
 }
@@ -155,12 +143,15 @@ void animation_free(struct animation *animation)
     g_string_free(animation->faults.text, TRUE);
     g_clear_pointer(&animation->logs, animation_logs_free);
     g_free(animation->stopping);
-    g_free(animation->drawn);
+    g_clear_pointer(&animation->boxes, client_boxes_free);
+    g_clear_pointer(&animation->flow, flow_free);
     g_free(animation);
 }
 
 void animation_sample(struct animation *animation, int64_t time_ns)
 {
+    if (animation->flow != NULL)
+        flow_sample(animation->flow, in_seconds(time_ns));
     for (guint i = 0; i < animation->queues->len; i++) {
         struct shown_queue *shown = &g_array_index(animation->queues, struct shown_queue, i);
         if (shown->queue >= animation->shape->scenario->queue_count) /* its log has the sum */
@@ -175,26 +166,34 @@ void animation_sample(struct animation *animation, int64_t time_ns)
     }
 }
 
+static void link_note(struct animation *animation, int64_t time_ns, uint32_t actor, uint32_t slot, bool open)
+{
+    uint32_t box = client_box_of(animation->boxes, actor);
+    if (box != 0 && client_box_connect(animation->boxes, actor, slot, open))
+        change_add(animation, (struct change){in_seconds(time_ns), "link", box, slot, open, NULL});
+}
+
 /* A member of a group does not report its new connections, but the node does. */
 static void member_link_note(struct animation *animation, int64_t time_ns, const struct observation *seen)
 {
     const struct world_shape *shape = animation->shape;
     uint32_t actor = shape->node_count + seen->connection / 2U;
-    if (actor >= shape->actor_count || !animation->drawn[actor] || shape->actors[actor].kind != CLIENT_CONSUMER ||
-        !shape->scenario->queues[shape->scenario->consumers[shape->actors[actor].group].queue].is_log)
-        return;
-    change_add(animation, (struct change){in_seconds(time_ns), "link", actor, 2 * seen->actor + seen->connection % 2,
-                                          seen->value == WIRE_OPENED, NULL});
+    if (actor < shape->actor_count && shape->actors[actor].kind == CLIENT_CONSUMER &&
+        shape->scenario->queues[shape->scenario->consumers[shape->actors[actor].group].queue].is_log)
+        link_note(animation, time_ns, actor, 2U * seen->actor + seen->connection % 2U, seen->value == WIRE_OPENED);
 }
 
-void animation_observed(struct animation *animation, int64_t time_ns, const struct observation *seen)
+void animation_recorded(struct animation *animation, const struct history_event *event)
 {
+    if (animation->flow != NULL)
+        flow_record(animation->flow, event);
+    if (event->kind != HISTORY_OBSERVED)
+        return;
+    const struct observation *seen = event->observation;
     if (seen->kind == OBSERVE_WIRE && (seen->value == WIRE_OPENED || seen->value == WIRE_LOST))
-        member_link_note(animation, time_ns, seen);
-    if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value == 0 &&
-        animation->drawn[seen->actor])
-        change_add(animation, (struct change){in_seconds(time_ns), "link", seen->actor, seen->connection,
-                                              seen->kind == OBSERVE_OPENED, NULL});
+        member_link_note(animation, event->time_ns, seen);
+    if ((seen->kind == OBSERVE_OPENED || seen->kind == OBSERVE_LOST) && seen->value == 0)
+        link_note(animation, event->time_ns, seen->actor, seen->connection, seen->kind == OBSERVE_OPENED);
 }
 
 /* ---- events ---- */
@@ -258,8 +257,10 @@ static void process_note(struct animation *animation, const struct event *event)
         animation->stopping[event->actor] = 0;
     }
     bool node = shape_is_node(animation->shape, event->actor);
-    if (node || animation->drawn[event->actor])
+    if (node || client_box_of(animation->boxes, event->actor) != 0)
         change_add(animation, (struct change){time, "down", event->actor, 0, down, NULL});
+    for (uint32_t slot = 0; slot < CLIENT_SLOTS && down; slot++)
+        link_note(animation, event->time_ns, event->actor, slot, false);
     for (guint i = 0; i < animation->queues->len && node && down; i++)
         g_array_index(animation->queues, struct shown_queue, i).roles[event->actor] = SHOWN_NONE;
 }
@@ -330,8 +331,7 @@ void animation_event(void *animation, const struct event *event)
 {
     struct animation *own = animation;
     double time = in_seconds(event->time_ns);
-    bool of_dependency = event->actor >= own->shape->actor_count; /* it is not drawn, so only the text tells it */
-    if (!actor_has_name(own->shape, event->actor) || time > own->full_at || !(of_dependency || event_note(own, event)))
+    if (!actor_has_name(own->shape, event->actor) || time > own->full_at || !event_note(own, event))
         return;
     g_autofree char *text = event_text(own->shape, event);
     bool own_act = event->kind != EVENT_FAULT_BEGAN && event->kind != EVENT_FAULT_ENDED;
@@ -387,7 +387,7 @@ static void unlinked_write(struct json *json, const struct world_shape *shape)
     json_close(json, ']');
 }
 
-/* Each zone with its nodes and the clients that are drawn. */
+/* Each zone with its nodes and its boxes of clients. */
 static void zones_write(struct json *json, const struct animation *animation)
 {
     const struct zones *zones = animation->shape->scenario->zones;
@@ -395,7 +395,7 @@ static void zones_write(struct json *json, const struct animation *animation)
     for (uint32_t zone = 0; zone < zones->count; zone++) {
         json_open(json, zones->names[zone], '[');
         for (uint32_t actor = 0; actor < animation->shape->actor_count; actor++)
-            if ((shape_is_node(animation->shape, actor) || animation->drawn[actor]) &&
+            if ((shape_is_node(animation->shape, actor) || client_box_of(animation->boxes, actor) == actor) &&
                 shape_zone_of(animation->shape, actor) == zone)
                 json_number(json, NULL, actor);
         json_close(json, ']');
@@ -413,17 +413,8 @@ static void names_write(struct json *json, const struct animation *animation)
     unlinked_write(json, shape);
     if (shape != NULL && shape->scenario->zones != NULL)
         zones_write(json, animation);
-    json_open(json, "clients", '[');
-    for (uint32_t actor = 0; shape != NULL && actor < shape->actor_count; actor++) {
-        if (!animation->drawn[actor])
-            continue;
-        json_open(json, NULL, '{');
-        json_number(json, "actor", actor);
-        json_string(json, "name", shape->actors[actor].name);
-        json_bool(json, "consumes", shape->actors[actor].kind == CLIENT_CONSUMER);
-        json_close(json, '}');
-    }
-    json_close(json, ']');
+    json_unsigned(json, "controllers", shape != NULL ? shape->scenario->controllers : 0);
+    client_boxes_write(animation->boxes, json);
     json_open(json, "queues", '[');
     if (shape == NULL)
         queue_write(json, "all queues", "unknown", true);
@@ -531,6 +522,8 @@ void animation_add(const struct animation *animation, const struct subject *subj
     outages_write(&json, subject->result);
     if (animation->logs != NULL)
         animation_logs_write(animation->logs, &json, lost, end);
+    if (animation->flow != NULL)
+        flow_write(animation->flow, &json);
     names_write(&json, animation);
     g_string_append_printf(text, ", \"faults\": [%s]", animation->faults.text->str);
     changes_write(&json, animation, false);
@@ -545,6 +538,10 @@ void animation_add(const struct animation *animation, const struct subject *subj
         report_add(subject->report, BLOCK_NOTE,
                    "The player ends at %.3f s, because the run has too many events. 'crashq trace' lists all.",
                    animation->full_at);
+    if (animation->queues->len > 0 && animation->flow == NULL)
+        report_add(subject->report, BLOCK_NOTE,
+                   "The flow of messages is not shown, because it has more than %d queues and groups.",
+                   FLOW_STATIONS_MAX);
     if (animation->queues->len > 0 && animation->queues->len < scenario_queue_total(animation->shape->scenario))
         report_add(subject->report, BLOCK_NOTE,
                    "Leaders and lengths are shown for %u of the %u queues, with the most losses and longest outages.",

@@ -91,8 +91,8 @@ struct animation *animation_new(const struct subject *subject, const struct worl
                                 const struct recorder *recorder);
 void animation_free(struct animation *animation);
 void animation_event(void *animation, const struct event *event);
-/* Notes the connections of clients, which are not all events. */
-void animation_observed(struct animation *animation, int64_t time_ns, const struct observation *seen);
+/* Notes the connections of clients and the flow of messages, which are not all events. */
+void animation_recorded(struct animation *animation, const struct history_event *event);
 /* Notes the lengths of the queues. */
 void animation_sample(struct animation *animation, int64_t time_ns);
 /* After the run: adds logs to the animation, which need the events once more. NULL: there is no queue. */

@@ -6,7 +6,11 @@
  * @typedef {[time: number, kind: string, subject: number, detail: number, value: number]} Change
  * @typedef {{name: string, text: string, word: string, actor: number, peer: number, cuts: boolean,
  *            one_way: boolean}} Fault
- * @typedef {{actor: number, name: string, consumes: boolean}} Client
+ * @typedef {{actor: number, name: string, group: string | null, consumes: boolean, actors: number[],
+ *            count: number}} Client
+ * @typedef {{kind: string, name: string, count?: number, scales?: boolean, actors: [first: number, end: number],
+ *            next: number[], values: number[]}} Station
+ * @typedef {{times: number[], stations: Station[]}} Flow
  * @typedef {[name: string, lost: number, steps: [time: number, row: number, cell: number][],
  *            part: number]} Message
  * @typedef {{queue: string, parts: [name: string, replicas: number[]][], groups: string[], until: number | null,
@@ -18,12 +22,15 @@
  *            events: [time: number, text: string][],
  *            stops?: [start: number, end: number, side: string][],
  *            outages: [start: number, end: number, side: string][], exact: boolean, lost: number | null, logs?: Logs,
- *            zones?: Record<string, number[]>,
+ *            zones?: Record<string, number[]>, controllers: number, flow?: Flow,
  *            unlinked?: string[], flights?: Flight[], losses?: [from: number, to: number, count: number][]}} Film
  * @typedef {Film & {happenings: Film["events"], pauses: number[]}} Reel
  * @typedef {{time: number, down: Set<number>, faults: Fault[], roles: number[][], slots: Set<number>[],
  *            readers: Set<number>[], ready: number[], held: number[]}} State
  * @typedef {{x: number, y: number}} Point
+ * @typedef {Point & {halfWidth?: number}} Place
+ * @typedef {{places: Place[], shapes: Place[], bands: {name: string, y: number, height: number}[],
+ *            bends: Map<string, Point>, top: number, bottom: number, right: number}} Layout
  * @typedef {{from: number, to: number, text: string, late?: boolean}} Mark
  * @typedef {[time: number, text: string, harm?: boolean]} Line
  */
@@ -40,6 +47,15 @@ const ROLES = ["up", "leader", "candidate", "follower"];
 const CELLS = ["empty", "held", "removed", "discarded"];
 const SPEEDS = [0.25, 0.5, 1, 2, 4, 8];
 const LEADER = 1;
+const RING_MAX = 9; // more nodes form a grid
+const NODE_RADIUS = 28;
+const NODE_PITCH = 66;
+const CLIENT_HEIGHT = 32;
+const CLIENT_PITCH = 38;
+const BENDS = [0, 30, -30, 60, -60, 90, -90, 120, -120, 150, -150];
+/** @type {Record<string, string[]>} */
+const STATION_WORDS = { producer: ["created", "unconfirmed"], queue: ["waiting", "in progress"], consumer: ["processed", "failures"],
+  dependency: ["waiting", "running"] };
 const calm = matchMedia("(prefers-reduced-motion: reduce)");
 
 /**
@@ -81,7 +97,7 @@ export function seconds(time) {
 /** @param {string} name @param {number} most */
 function shortened(name, most) {
   const letters = [...name];
-  return letters.length > most ? `…${letters.slice(2 - most).join("")}` : name;
+  return letters.length > most ? `${letters.slice(0, most - 4).join("")}…${letters.slice(-3).join("")}` : name;
 }
 
 /** @param {Set<number>} set @param {number} member @param {number} present */
@@ -101,7 +117,6 @@ export function stateAt(film, time) {
     if (kind === "down") {
       toggle(state.down, subject, value);
       if (value) state.roles.forEach((roles) => { roles[subject] = 0; });
-      if (value) state.slots[subject]?.clear();
       if (value) state.readers.forEach((readers) => readers.delete(subject));
     } else if (kind === "role") {
       state.roles[subject][detail] = value;
@@ -132,119 +147,193 @@ function roleOf(film, state, node, queue = film.logs?.queue) {
 
 // ---- the cluster ----
 
-/** By actor. The nodes lie on a circle, with producers to its left and consumers to its right. @param {Film} film */
-function placesOf(film) {
-  const count = film.nodes.length;
-  const radius = count === 1 ? 0 : Math.max(76, 19 * count);
-  const places = film.nodes.map((_, node) => {
-    const angle = 2 * Math.PI * (node / count - 0.25);
-    return { x: radius * Math.cos(angle), y: radius * Math.sin(angle) };
-  });
-  for (const side of [-1, 1]) {
-    const clients = film.clients.filter(({ consumes }) => consumes === (side > 0));
-    clients.forEach(({ actor }, index) => {
-      places[actor] = { x: side * (Math.max(radius, 50) + 80),
-        y: 46 * (index - (clients.length - 1) / 2) - radius / 2 };
-    });
-  }
-  return places;
+/** @param {Film} film @param {number} node */
+function isController(film, node) {
+  return node < film.nodes.length && node >= film.nodes.length - film.controllers;
 }
 
-/** Each zone is a horizontal band with up to two nodes per row. The nodes lie on two arcs, so that their links do not
- * overlap. @param {Film} film */
-function zoneLayoutOf(film) {
-  /** @type {Point[]} */
+/** @param {Film} film @param {number} actor */
+function clientOf(film, actor) {
+  return film.clients.find(({ actors }) => actors.includes(actor));
+}
+
+/** @param {Client} client */
+function clientLabel({ name, group, consumes, count }) {
+  return count === 1 ? shortened(name, 18) : `${shortened(group ?? (consumes ? "consumers" : "producers"), 14)} ×${count}`;
+}
+
+/** The places of a zone's nodes, or of all nodes, from y = 0 down. A small cluster is a ring above its controllers.
+ * @param {Film} film @param {number} count @param {number} zone @returns {Point[]} */
+function nodePlaces(film, count, zone) {
+  const grid = (/** @type {number} */ length, /** @type {number} */ columns, /** @type {number} */ step, top = 0) =>
+    Array.from({ length }, (_, index) => ({ x: step * (index % columns - (Math.min(columns, length) - 1) / 2),
+      y: top + NODE_PITCH * Math.floor(index / columns) }));
+  if (film.nodes.length > RING_MAX) return grid(count, Math.ceil(Math.sqrt(film.nodes.length)), NODE_PITCH);
+  if (film.zones) return count === 1 ? [{ x: zone % 2 ? 45 : -45, y: 0 }] : grid(count, 2, 100);
+  const brokers = count - film.controllers;
+  const radius = brokers === 1 ? 0 : Math.max(62, 13 * brokers);
+  const ring = Array.from({ length: brokers }, (_, node) =>
+    ({ x: radius * Math.sin(2 * Math.PI * node / brokers), y: radius * (1 - Math.cos(2 * Math.PI * node / brokers)) }));
+  return [...ring, ...grid(film.controllers, RING_MAX, 90, Math.max(...ring.map(({ y }) => y)) + NODE_PITCH + 12)];
+}
+
+/** Each zone is a band, with producers to the left of its nodes and consumers to the right. All actors in a box share its
+ * place. @param {Film} film @returns {Layout} */
+function layoutOf(film) {
+  const zones = Object.entries(film.zones ?? { "": [...film.nodes.keys(), ...film.clients.map(({ actor }) => actor)] });
+  const halfWidth = Math.max(36, ...film.clients.map((client) => 4 * [...clientLabel(client)].length + 5));
+  /** @type {Place[]} */
   const places = [];
   let bottom = 0;
-  const bands = Object.entries(film.zones ?? {}).map(([name, actors], zone) => {
+  const bands = zones.map(([name, actors], zone) => {
     const nodes = actors.filter((actor) => actor < film.nodes.length);
+    const own = nodePlaces(film, nodes.length, zone);
+    const span = Math.max(0, ...own.map(({ y }) => y));
     const sides = [false, true].map((side) => film.clients.filter(({ actor, consumes }) => consumes === side && actors.includes(actor)));
-    const rows = Math.ceil(nodes.length / 2);
-    const band = { name, y: bottom, height: Math.max(76 * rows, ...sides.map(({ length }) => 42 * length + 28)) };
-    const rowY = (/** @type {number} */ row, /** @type {number} */ count, /** @type {number} */ step) =>
-      band.y + band.height / 2 + step * (row - (count - 1) / 2);
-    nodes.forEach((node, index) => {
-      const left = (nodes.length === 1 ? zone : index) % 2 === 0;
-      places[node] = { x: left ? -1 : 1, y: rowY(index >> 1, rows, 76) };
-    });
-    sides.forEach((clients, side) => clients.forEach(({ actor }, index) => {
-      places[actor] = { x: side ? 180 : -180, y: rowY(index, clients.length, 42) + 11 };
+    const heads = film.zones ? [20, 0] : film.nodes.length > 1 ? [20, 20] : [0, 0]; // room for the name of the zone, or for alarms
+    const band = { name, y: bottom,
+      height: Math.max(span + NODE_PITCH, ...sides.map(({ length }, side) => CLIENT_PITCH * length + heads[side] + 2)) };
+    nodes.forEach((node, index) => { places[node] = { x: own[index].x, y: band.y + (band.height - span) / 2 + own[index].y }; });
+    sides.forEach((clients, side) => clients.forEach((client, index) => {
+      const spare = band.height - heads[side] - CLIENT_PITCH * clients.length;
+      const place = { x: side ? 1 : -1, y: band.y + heads[side] + Math.min(spare / 2, 24) + CLIENT_PITCH * (index + 0.5), halfWidth };
+      client.actors.forEach((actor) => { places[actor] = place; });
     }));
-    bottom += band.height + 6;
+    bottom += band.height + 5;
     return band;
   });
-  for (const node of film.nodes.keys()) places[node].x *= Math.max(38, 90 * Math.sin(Math.PI * places[node].y / bottom));
-  return { places, bands };
+  const column = Math.max(45, ...film.nodes.map((_, node) => Math.abs(places[node].x))) + NODE_RADIUS + 26 + halfWidth;
+  for (const { actor } of film.clients) places[actor].x *= column;
+  return { places, shapes: [...new Set(Object.values(places))], bands: film.zones ? bands : [], bends: new Map(),
+    top: film.zones ? -20 : 0, bottom: bottom + 12, right: column + halfWidth + 6 };
 }
 
-/** @param {ReturnType<typeof zoneLayoutOf>["bands"][number]} band @param {number} right */
+/** @type {WeakMap<Film, Layout>} */
+const layouts = new WeakMap();
+
+/** A point of the curve from `a` to `b` that bends towards `via`. @param {Point[]} curve @param {number} share */
+function pointOn([a, via, b], share) {
+  const along = (/** @type {"x" | "y"} */ axis) => (1 - share) ** 2 * a[axis] + 2 * share * (1 - share) * via[axis] + share ** 2 * b[axis];
+  return { x: along("x"), y: along("y") };
+}
+
+/** @param {Place} place @param {Point} point */
+function isNear({ x, y, halfWidth }, point) {
+  return halfWidth ? Math.abs(point.x - x) < halfWidth + 3 && Math.abs(point.y - y) < CLIENT_HEIGHT / 2 + 3
+    : Math.hypot(point.x - x, point.y - y) < NODE_RADIUS + 4;
+}
+
+/** A link bends around other shapes, so that it does not seem to end at them. A grid of nodes leaves no way around.
+ * @param {Film} film @param {Layout} layout @param {number} from @param {number} to @returns {Place[]} */
+function curveOf(film, { places, shapes, bends }, from, to) {
+  const [a, b] = [places[Math.min(from, to)], places[Math.max(from, to)]];
+  const key = [a.x, a.y, b.x, b.y].join();
+  const length = Math.hypot(b.x - a.x, b.y - a.y);
+  const viaOf = (/** @type {number} */ bend) =>
+    ({ x: (a.x + b.x) / 2 + bend * (a.y - b.y) / length, y: (a.y + b.y) / 2 + bend * (b.x - a.x) / length });
+  const isClear = (/** @type {Point} */ via) => Array.from({ length: 30 }, (_, step) => pointOn([a, via, b], step / 30))
+    .every((point) => shapes.every((shape) => shape === a || shape === b || !isNear(shape, point)));
+  const via = bends.get(key) ?? (film.nodes.length > RING_MAX ? undefined : BENDS.map(viaOf).find(isClear)) ?? viaOf(0);
+  bends.set(key, via);
+  return [places[from], via, places[to]];
+}
+
+/** @param {Layout["bands"][number]} band @param {number} right */
 function zoneView({ name, y, height }, right) {
   return svg("g", { class: "zone", "data-actors": `zone ${name}` },
     svg("rect", { x: -right, y, width: 2 * right, height, rx: 8 }),
-    svg("text", { x: 8 - right, y: y + 17 }, `zone ${shortened(name, 16)}`));
+    svg("text", { x: 8 - right, y: y + 15 }, `zone ${shortened(name, 12)}`));
 }
 
-/** @param {State} state @param {Point[]} places @param {number} from @param {number} to @param {string} kind */
-function linkView(state, places, from, to, kind) {
-  const [a, b] = [places[from], places[to]];
-  const own = state.faults.filter(({ actor, peer }) =>
-    (actor === from && peer === to) || (actor === to && peer === from));
+/** The faults of links, by both ends in both orders. @param {State} state */
+function linkFaults(state) {
+  /** @type {Map<string, Fault[]>} */
+  const faults = new Map();
+  for (const fault of state.faults.filter(({ peer }) => peer >= 0)) {
+    for (const key of [`${fault.actor} ${fault.peer}`, `${fault.peer} ${fault.actor}`]) faults.set(key, [...faults.get(key) ?? [], fault]);
+  }
+  return (/** @type {number} */ a, /** @type {number} */ b) => faults.get(`${a} ${b}`) ?? [];
+}
+
+/** The link from a node, or from the actors of a box, to a node. Its wider, invisible shape takes clicks.
+ * @param {Film} film @param {State} state @param {Layout} layout @param {ReturnType<typeof linkFaults>} faultsOf
+ * @param {number[]} actors @param {number} node */
+function linkView(film, state, layout, faultsOf, actors, node) {
+  const own = actors.flatMap((actor) => faultsOf(actor, node));
+  const connects = actors[0] >= film.nodes.length;
+  if (!connects && own.length === 0 && film.nodes.length > RING_MAX) return [];
   const cuts = own.filter((fault) => fault.cuts);
-  const idle = state.down.has(from) || state.down.has(to);
-  const health = cuts.length > 0 ? "cut" : own.length > 0 ? "slow" : idle ? "idle" : "";
-  const line = svg("line", { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: `${kind} ${health}`,
-    "data-actors": `${from} ${to}` });
-  if (own.length === 0 || state.faults.length > 8) return [line];
+  const isCut = actors.every((actor) => faultsOf(actor, node).some((fault) => fault.cuts));
+  const idle = state.down.has(node) || actors.every((actor) => state.down.has(actor));
+  const kind = connects ? "connection" : isController(film, node) ? "control" : "";
+  const health = isCut ? "cut" : own.length > 0 ? "slow" : idle ? "idle" : "";
+  const curve = curveOf(film, layout, actors[0], node);
+  const [a, via, b] = curve;
+  const [across, last] = [8 / Math.hypot(b.x - a.x, b.y - a.y), NODE_RADIUS / Math.hypot(b.x - via.x, b.y - via.y)];
+  const path = (/** @type {Point[]} */ points, /** @type {number} */ shift) => points.map(({ x, y }, index) =>
+    `${index === 1 ? "Q" : " "}${(x + shift * (a.y - b.y)).toFixed(1)} ${(y + shift * (b.x - a.x)).toFixed(1)}`).join("");
   const oneWay = cuts.every((fault) => fault.one_way && fault.actor === cuts[0].actor);
-  const sign = cuts.length === 0 ? "degraded" : oneWay ? "one way" : "cut";
-  return [line, svg("text", { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 + 4, class: "sign" }, sign)];
+  const sign = cuts.length === 0 ? "degraded" : !isCut ? "partly cut" : oneWay ? "one way" : "cut";
+  const middle = pointOn(curve, 0.5);
+  return [svg("path", { class: `link ${kind} ${health}`, d: `M${path(curve, 0)}` }),
+    svg("path", { class: "reach", d: `M${path(curve, across)}L${path([b, via, a], -across)}z`, "data-actors": `${actors[0]} ${node}` }),
+    connects && !idle ? svg("circle", { class: "plug", cx: b.x + last * (via.x - b.x), cy: b.y + last * (via.y - b.y), r: 5 }) : "",
+    own.length > 0 && state.faults.length <= 8 && kind !== "control" ? svg("text", { x: middle.x, y: middle.y + 4, class: "sign" }, sign) : ""];
 }
 
-/** @param {State} state @param {number} actor */
-function faultOf(state, actor) {
-  return state.down.has(actor) ? undefined : state.faults.find((fault) => fault.actor === actor && fault.peer < 0);
+/** The faults of running processes. @param {State} state @param {number[]} actors */
+function faultsAt(state, actors) {
+  return state.faults.filter(({ actor, peer }) => peer < 0 && actors.includes(actor) && !state.down.has(actor));
+}
+
+/** Such as "down", or "2 down" in a larger group. A process can have several actors.
+ * @param {State} state @param {number[]} actors @param {number} count */
+function troubleOf(state, actors, count) {
+  const faults = faultsAt(state, actors);
+  const down = actors.filter((actor) => state.down.has(actor)).length;
+  const hit = down || new Set(faults.filter(({ word }) => word === faults[0].word).map(({ actor }) => actor)).size;
+  const word = down > 0 ? "down" : faults[0]?.word;
+  return { kind: hit === 0 ? "" : down === actors.length ? "down" : "hit",
+    text: hit === 0 || hit === actors.length ? word : `${Math.ceil(count * hit / actors.length)} ${word}` };
 }
 
 /** @param {Film} film @param {State} state @param {Point} place @param {number} node */
 function nodeView(film, state, { x, y }, node) {
-  const role = roleOf(film, state, node);
-  const fault = faultOf(state, node);
+  const role = isController(film, node) && !state.down.has(node) ? "controller" : roleOf(film, state, node);
+  const [fault] = faultsAt(state, [node]);
   const view = svg("g", { class: `node ${role}${fault ? " hit" : ""}`, "data-actors": node },
     svg("title", {}, film.nodes[node]),
-    svg("circle", { cx: x, cy: y, r: 32 }),
-    svg("text", { x, y: y - 2, class: "name" }, shortened(film.nodes[node], 8)),
-    svg("text", { x, y: y + 13, class: "role" }, fault?.word ?? role));
+    svg("circle", { cx: x, cy: y, r: NODE_RADIUS }),
+    svg("text", { x, y: y - 2, class: "name" }, shortened(film.nodes[node], 7)),
+    svg("text", { x, y: y + 12, class: "role" }, fault?.word ?? role));
   return { view, text: `${film.nodes[node]}: ${role}${fault ? ` (${fault.word})` : ""}` };
 }
 
-/** @param {Film} film @param {State} state @param {Point[]} places @param {Client} client */
-function clientView(film, state, places, { actor, name, consumes }) {
-  const { x, y } = places[actor];
-  const nodes = [...new Set([...state.slots[actor] ?? []].map((slot) => slot >> 1))].sort();
-  const fault = faultOf(state, actor);
-  const word = state.down.has(actor) ? "down" : fault?.word ?? (consumes ? "consumer" : "producer");
-  const text = `${name}: ${nodes.length > 0 ? "connected to " : "not connected"}${
+/** @param {Film} film @param {State} state @param {Place} place @param {Client} client */
+function clientView(film, state, { x, y, halfWidth = 0 }, client) {
+  const { actor, actors, name, consumes, count } = client;
+  const nodes = [...new Set([...state.slots[actor] ?? []].map((slot) => slot >> 1))].sort((a, b) => a - b);
+  const trouble = troubleOf(state, actors, count);
+  const text = `${count === 1 ? name : clientLabel(client)}: ${nodes.length > 0 ? "connected to " : "not connected"}${
     nodes.map((node) => film.nodes[node]).join(" and ")}`;
-  const view = svg("g", { class: `client${state.down.has(actor) ? " down" : ""}${fault ? " hit" : ""}`,
-    "data-actors": actor },
+  const view = svg("g", { class: `client ${trouble.kind}`, "data-actors": actor },
     svg("title", {}, text),
-    svg("rect", { x: x - 37, y: y - 18, width: 74, height: 36, rx: 6 }),
-    svg("text", { x, y: y - 2, class: "name" }, shortened(name, 9)),
-    svg("text", { x, y: y + 12, class: "role" }, word));
-  return { view, text, links: nodes.flatMap((node) => linkView(state, places, actor, node, "connection")) };
+    svg("rect", { x: x - halfWidth, y: y - CLIENT_HEIGHT / 2, width: 2 * halfWidth, height: CLIENT_HEIGHT, rx: 6 }),
+    svg("text", { x, y: y - 2, class: "name" }, clientLabel(client)),
+    svg("text", { x, y: y + 11, class: "role" }, trouble.text ?? `${consumes ? "consumer" : "producer"}${count > 1 ? "s" : ""}`));
+  return { view, text, actors, nodes };
 }
 
-/** The groups of nodes between which no packet passes, each with the clients that reach only this group. Nodes that have
- * no connection, as with an active queue, are apart if a partition gives them different clients.
- * @param {Film} film @param {State} state */
-function sidesOf(film, state) {
-  const cuts = state.faults.filter((fault) => fault.cuts && !fault.one_way);
-  const cut = (/** @type {number} */ a, /** @type {number} */ b, among = cuts) =>
-    among.some(({ actor, peer }) => (actor === a && peer === b) || (actor === b && peer === a));
-  const borders = cuts.filter(({ word }) => word === "partition" || word === "isolate");
-  const clients = film.clients.map(({ actor }) => actor);
+/** The groups of nodes between which no packet passes, each with the boxes whose clients all reach only this group. Nodes
+ * that have no connection, as with an active queue, are apart if a partition gives them different clients.
+ * @param {Film} film @param {ReturnType<typeof linkFaults>} faultsOf */
+function sidesOf(film, faultsOf) {
+  const cutsOf = (/** @type {number} */ a, /** @type {number} */ b) => faultsOf(a, b).filter((fault) => fault.cuts && !fault.one_way);
+  const cut = (/** @type {number} */ a, /** @type {number} */ b) => cutsOf(a, b).length > 0;
+  const parted = (/** @type {number} */ a, /** @type {number} */ b) => cutsOf(a, b).some(({ word }) => word === "partition" || word === "isolate");
+  const unlinked = new Set(film.unlinked);
   const joined = (/** @type {number} */ a, /** @type {number} */ b) => !cut(a, b)
-    && (!film.unlinked?.includes(`${a} ${b}`) || clients.every((client) => cut(client, a, borders) === cut(client, b, borders)));
+    && (!unlinked.has(`${a} ${b}`) || film.clients.every(({ actor }) => parted(actor, a) === parted(actor, b)));
   /** @type {number[][]} */
   let sides = [];
   for (const node of film.nodes.keys()) {
@@ -252,11 +341,12 @@ function sidesOf(film, state) {
     sides = [...sides.filter((side) => !near.includes(side)), [...near.flat(), node].sort((a, b) => a - b)];
   }
   return sides.length < 2 ? [] : sides.sort((a, b) => a[0] - b[0]).map((nodes) => ({ nodes,
-    clients: clients.filter((client) => sides.every((side) => side.every((node) => cut(client, node)) === (side !== nodes))) }));
+    clients: film.clients.filter(({ actors }) => actors.every((client) =>
+      sides.every((side) => side.every((node) => cut(client, node)) === (side !== nodes)))).map(({ actor }) => actor) }));
 }
 
 /** An island for each side. The ground of an actor lies above the bands of other sides.
- * @param {ReturnType<typeof sidesOf>} sides @param {Point[]} places */
+ * @param {ReturnType<typeof sidesOf>} sides @param {Place[]} places */
 function islandViews(sides, places) {
   const at = (/** @type {number} */ actor) => `${places[actor].x} ${places[actor].y}`;
   const distance = (/** @type {number} */ a, /** @type {number} */ b) => Math.hypot(places[a].x - places[b].x, places[a].y - places[b].y);
@@ -265,65 +355,109 @@ function islandViews(sides, places) {
       svg("path", { class: "island", style: `--side: ${index}`, "stroke-width": width, d: parts.join("") });
     const nearest = (/** @type {number} */ client) => [...nodes].sort((a, b) => distance(client, a) - distance(client, b))[0];
     return { bands: path(44, [`M${nodes.map(at).join("L")}`, ...clients.map((client) => `M${at(client)}L${at(nearest(client))}`)]),
-      grounds: [path(82, nodes.map((node) => `M${at(node)}h0`)), path(46, clients.map((client) => `M${at(client)}m-24 0h48`))] };
+      grounds: [path(2 * NODE_RADIUS + 14, nodes.map((node) => `M${at(node)}h0`)), path(CLIENT_PITCH + 4, clients.map((client) =>
+        `M${at(client)}m${12 - (places[client].halfWidth ?? 0)} 0h${2 * (places[client].halfWidth ?? 0) - 24}`))] };
   });
   return [...islands.map(({ bands }) => bands), ...islands.flatMap(({ grounds }) => grounds)];
 }
 
-/** The lower edge of the picture. @param {Point[]} places */
-function bottomOf(places) {
-  return Math.max(...Object.values(places).map(({ y }) => y)) + 54;
-}
-
 /** The frames on their way, and the followed message at each node that has it.
- * @param {Film} film @param {State} state @param {Point[]} places */
-function tokensView(film, { time }, places) {
+ * @param {Film} film @param {State} state @param {Layout} layout */
+function tokensView(film, { time }, layout) {
+  const { places, bottom } = layout;
   /** The text stands below the cluster, where it covers no name.
    * @param {Point} place @param {boolean} followed @param {string} kind @param {string} text */
   const token = ({ x, y }, followed, kind, text) =>
     svg("g", { class: `token ${kind}${followed ? " followed" : ""}`, transform: `translate(${x} ${y})` },
       followed ? svg("path", { d: "M-11-8h22v16h-22zM11-8L0 2L-11-8" }) : svg("circle", { r: 6 }),
-      svg("text", { x: -x, y: bottomOf(places) - 5 - y }, text));
+      svg("text", { x: -x, y: bottom - 4 - y }, text));
   const flying = (film.flights ?? []).filter(([sent, ended, from, to]) =>
     sent <= time && time < ended && places[from] && places[to]);
   const message = film.logs?.messages.find(([name]) => name === (film.logs?.chosen ?? film.logs?.followed));
   const cells = message && time < (film.logs?.until ?? Infinity) ? cellsAt(message, time) : [];
   return [
     ...film.nodes.flatMap((_, node) => cells[node] === "held"
-      ? [token({ x: places[node].x + 26, y: places[node].y - 24 }, true, "kept", "")] : []),
+      ? [token({ x: places[node].x + 25, y: places[node].y - 23 }, true, "kept", "")] : []),
     ...flying.map(([sent, ended, from, to, arrived, followed, text], index) => {
-      const [a, b] = [places[from], places[to]];
-      const margin = 46 / Math.hypot(a.x - b.x, a.y - b.y);
-      const share = margin + (1 - 2 * margin) * (time - sent) / (ended - sent) * (arrived ? 1 : 0.6);
-      const place = { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
-      return token(place, followed && text.includes(film.logs?.followed ?? ""), "flying", index === 0 ? text : "");
+      const curve = curveOf(film, layout, from, to);
+      const [a, , b] = curve;
+      const [first, last] = [a, b].map(({ halfWidth = NODE_RADIUS }) => Math.min(0.48, (halfWidth + 12) / Math.hypot(a.x - b.x, a.y - b.y)));
+      const share = first + (1 - first - last) * (time - sent) / (ended - sent) * (arrived ? 1 : 0.6);
+      return token(pointOn(curve, share), followed && text.includes(film.logs?.followed ?? ""), "flying", index === 0 ? text : "");
     })];
 }
 
 /** @param {Film} film @param {State} state */
 export function clusterView(film, state) {
-  const { places, bands } = film.zones ? zoneLayoutOf(film) : { places: placesOf(film), bands: [] };
+  const layout = layouts.get(film) ?? layoutOf(film);
+  layouts.set(film, layout);
+  const { places, bands, top, bottom, right } = layout;
+  const faultsOf = linkFaults(state);
   const indices = [...film.nodes.keys()];
+  const unlinked = new Set(film.unlinked);
   const nodes = indices.map((node) => nodeView(film, state, places[node], node));
-  const clients = film.clients.map((client) => clientView(film, state, places, client));
-  const links = indices.flatMap((to) => indices.slice(0, to).flatMap((from) =>
-    film.unlinked?.includes(`${from} ${to}`) ? [] : linkView(state, places, from, to, "")));
-  const all = Object.values(places);
-  const right = Math.max(150, ...all.map(({ x }) => Math.abs(x))) + 41;
-  const top = film.zones ? -20 : Math.min(...all.map(({ y }) => y)) - 38;
-  const sides = sidesOf(film, state);
+  const clients = film.clients.map((client) => clientView(film, state, places[client.actor], client));
+  const link = (/** @type {number[]} */ actors, /** @type {number} */ node) => linkView(film, state, layout, faultsOf, actors, node);
+  const links = [...indices.flatMap((to) => indices.slice(0, to).flatMap((from) => unlinked.has(`${from} ${to}`) ? [] : link([from], to))),
+    ...clients.flatMap((client) => client.nodes.flatMap((node) => link(client.actors, node)))];
+  const sides = sidesOf(film, faultsOf);
   const leaders = indices.filter((node) => roleOf(film, state, node) === "leader").length;
   const alarms = [sides.length > 0 ? `split into ${sides.length} sides` : "", leaders > 1 ? `${leaders} leaders` : ""];
   const members = sides.map((side) => `side of ${[...side.nodes, ...side.clients].map((actor) => actorName(film, actor)).join(" ")}`);
   const label = [...[...nodes, ...clients].map(({ text }) => text), ...alarms.filter(Boolean), ...members].join(", ");
-  const kind = `cluster${leaders > 1 ? " rivals" : ""}${indices.length > 4 || bands.length > 3 ? " crowded" : ""}`;
-  const viewBox = `${-right} ${top} ${2 * right} ${Math.max(bottomOf(places), ...bands.map(({ y, height }) => y + height)) - top}`;
-  return svg("svg", { class: kind, viewBox, role: "img", "aria-label": label },
+  const tokens = tokensView(film, state, layout);
+  const remarks = [film.logs && film.queues.length > 1 && indices.length > 1 ? `Roles are for ${shortened(film.logs.queue, 24)}.` : "",
+    indices.length > RING_MAX ? "Healthy links between nodes are hidden." : ""];
+  return svg("svg", { class: `cluster${leaders > 1 ? " rivals" : ""}`, viewBox: `${-right} ${top} ${2 * right} ${bottom - top}`,
+    style: `--height: ${bottom - top}px`, role: "img", "aria-label": label },
     ...bands.map((band) => zoneView(band, right)), ...islandViews(sides, places),
     ...alarms.flatMap((text, end) => text === "" ? []
-      : svg("text", { class: "sign alarm", x: end ? right : -right, y: top + 13, "text-anchor": end ? "end" : "start" }, text)),
-    ...links, ...clients.flatMap((client) => client.links), ...[...nodes, ...clients].map(({ view }) => view),
-    ...tokensView(film, state, places));
+      : svg("text", { class: "sign alarm", x: end ? right : -right, y: top + 14, "text-anchor": end ? "end" : "start" }, text)),
+    ...links, ...[...nodes, ...clients].map(({ view }) => view), ...tokens,
+    tokens.some(({ textContent }) => textContent) ? "" : svg("text", { class: "remark", y: bottom - 4 }, remarks.join(" ")));
+}
+
+// ---- the flow ----
+
+/** The most work that waits at one queue or dependency. @param {Film} film */
+export function flowPeak({ flow }) {
+  const holders = flow?.stations.filter(({ kind }) => STATION_WORDS[kind][0] === "waiting") ?? [];
+  return Math.max(0, ...holders.map(({ values }) => Math.max(...values.map((value, index) => index % 2 ? value + values[index - 1] : 0))));
+}
+
+/** Each number has room for its highest value, so that nothing moves while it plays.
+ * @param {State} state @param {Station} station @param {number} sample @param {number} peak */
+function stationView(state, { kind, name, count = 1, scales, actors: [first, end], values }, sample, peak) {
+  const now = [0, 1].map((which) => values[2 * sample + which] ?? 0);
+  const trouble = troubleOf(state, Array.from({ length: end - first }, (_, index) => first + index), count);
+  const numbers = STATION_WORDS[kind].flatMap((word, which) => {
+    const most = Math.max(...values.filter((_, index) => index % 2 === which));
+    return which > 0 && most === 0 ? [] : html("span", {}, html("b", { style: `min-width: ${String(most).length}ch` }, String(now[which])), ` ${word}`);
+  });
+  const fill = STATION_WORDS[kind][0] === "waiting" ? percent(now[0] + now[1], Math.max(peak, 10)) : "0%";
+  return html("div", { class: `station ${kind} ${trouble.kind}`, style: `--fill: ${fill}`, title: `${kind} ${name}`,
+    ...kind === "queue" ? {} : { "data-actors": `${kind} ${name}` } },
+    html("strong", {}, name, scales ? ` ×${count} at most` : count > 1 ? ` ×${count}` : ""), " ", html("div", {}, ...numbers),
+    trouble.text ? html("em", {}, trouble.text) : "");
+}
+
+/** The way of the messages from left to right. A station appears once, and later ways to it show only its name.
+ * @param {Flow} flow @param {State} state @param {number} peak */
+export function flowView({ times, stations }, state, peak) {
+  const sample = times.filter((at) => at <= state.time).length - 1;
+  const seen = new Set();
+  /** Producers with the same queues stand together. @param {Station} station @returns {HTMLElement[]} */
+  function chainOf(station) {
+    if (seen.has(station)) return [html("div", { class: "step again" }, station.name)];
+    const peers = stations.filter((other) => other === station
+      || (station.kind === "producer" && other.kind === "producer" && other.next.join() === station.next.join()));
+    peers.forEach((peer) => seen.add(peer));
+    const branches = station.next.map((next) => chainOf(stations[next]));
+    return [html("div", { class: "step" }, ...peers.map((peer) => stationView(state, peer, sample, peak))),
+      ...branches.length > 1 ? [html("div", { class: "fork" }, ...branches.map((steps) => html("div", { class: "chain" }, ...steps)))]
+        : branches.flat()];
+  }
+  return html("div", { class: `flow${stations.length > 4 ? " long" : ""}` }, ...stations.flatMap((station) => seen.has(station) ? [] : html("div", { class: "chain" }, ...chainOf(station))));
 }
 
 // ---- the logs ----
@@ -382,19 +516,15 @@ function partView(film, all, state, part) {
     return rowView(node, film.nodes[node], role, `replica ${role}`);
   });
   const stale = logs.more && shown[shown.length - 1] === logs.messages[logs.messages.length - 1];
-  const range = !recorded ? "none is recorded at this time"
-    : `${shown[0][0]} to ${shown[shown.length - 1][0]}${stale ? "; later ones are not recorded" : ""}`;
-  const keys = [["held", "stored"], ["removed", "done"], ["discarded", "discarded"], ["held lost", "lost in the end"],
-    ["lacks", "no copy"]].filter(([kind], index) => index === 0 || columns.some(({ message, cells }) =>
-    index > 2 ? message[1] : cells.includes(kind)));
-  const readers = [...state.readers[queueIndex(film, queue)] ?? []].map((actor) => actorName(film, actor));
+  const range = recorded ? html("span", { class: "range" }, `: ${shown[0][0]} to ${shown[shown.length - 1][0]}`) : ": none is recorded at this time";
+  const readers = [...state.readers[queueIndex(film, queue)] ?? []].map((actor) =>
+    clientOf(film, actor)?.count === 1 ? actorName(film, actor) : `a member of ${clientOf(film, actor)?.group ?? "the group"}`);
   const read = logs.groups.length === 0 ? "" : `; read by ${readers.join(" and ") || "no member"}`;
   return html("div", { class: "part", style: `--columns: ${width}` },
-    html("p", {}, html("b", {}, `Messages of ${queue}`), `: ${range}${read}`),
+    html("p", {}, html("b", {}, `Messages of ${queue}`), range, recorded && stale ? "; later ones are not recorded" : "", read),
     html("div", { class: "log brace" }, html("span", {}),
       html("div", {}, braceView(columns.map(({ message }) => message)))),
-    rowView(count, "confirmed", "", "answer"), ...replicas, rowView(count + 1, "delivered", "", "answer"),
-    html("p", { class: "keys" }, ...keys.map(([kind, text]) => html("span", {}, html("i", { class: kind }), text))));
+    rowView(count, "confirmed", "", "answer"), ...replicas, rowView(count + 1, "delivered", "", "answer"));
 }
 
 /** @param {Film} film @param {Logs} logs @param {State} state */
@@ -404,8 +534,12 @@ export function logsView(film, logs, state) {
     return html("p", { class: "group" }, html("b", {}, `Group ${group}`),
       leaders.length > 0 ? `: coordinated by ${leaders.join(" and ")}` : ": it has no coordinator");
   });
+  const discards = logs.messages.some(([, , steps]) => steps.some(([, , cell]) => CELLS[cell] === "discarded"));
+  const keys = [["held", "stored"], ["removed", "done"], ...discards ? [["discarded", "discarded"]] : [],
+    ...logs.messages.some(([, lost]) => lost) ? [["held lost", "lost in the end"], ["lacks", "no copy"]] : []];
   return html("div", { class: `logs${logs.parts.length > 1 ? " several" : ""}` },
-    ...groups, ...logs.parts.map((_, part) => partView(film, logs, state, part)));
+    ...logs.parts.map((_, part) => partView(film, logs, state, part)),
+    html("p", { class: "keys" }, ...keys.map(([kind, text]) => html("span", {}, html("i", { class: `key ${kind}` }), text))), ...groups);
 }
 
 /** @param {Film} film @param {State} state */
@@ -417,7 +551,8 @@ function sceneView(film, state) {
 
 /** @param {Film} film @param {number} actor */
 export function actorName(film, actor) {
-  return film.nodes[actor] ?? film.clients.find((client) => client.actor === actor)?.name ?? "a client";
+  const client = clientOf(film, actor);
+  return film.nodes[actor] ?? (client?.count === 1 ? client.name : client ? clientLabel(client) : "a client");
 }
 
 /** All messages if they are few, or else the lost ones if they are few, or else the followed one. @param {Film} film */
@@ -594,15 +729,14 @@ export function lanesOf(film) {
 }
 
 /** The waiting messages of the shown queues: the highest number in each step of the slider.
- * @param {Film} film @param {boolean} open also the unacknowledged ones @returns {number[]} */
-export function backlogOf(film, open) {
+ * @param {Film} film @returns {number[]} */
+export function backlogOf(film) {
   const ready = film.queues.map(() => 0);
   const highest = Array(STEPS + 1).fill(0);
   let step = 0;
   let sum = 0;
-  for (const [at, kind, queue, unacked, waiting] of film.changes) {
+  for (const [at, kind, queue, , value] of film.changes) {
     if (kind !== "length" || at > film.end) continue;
-    const value = waiting + (open ? Math.max(unacked, 0) : 0);
     while (step < Math.floor(STEPS * at / film.end)) highest[++step] = sum;
     sum += value - ready[queue];
     ready[queue] = value;
@@ -767,7 +901,7 @@ export class Transport {
   /** @param {number} time */
   show(time) {
     this.now = time;
-    this.clock.value = `${seconds(time)} of ${this.end} s`;
+    this.clock.value = `${this.frame ? `${time.toFixed(3)} s` : seconds(time)} of ${Number(this.end.toFixed(6))} s`;
     this.slider.valueAsNumber = Math.round(STEPS * time / this.end);
     this.slider.setAttribute("aria-valuetext", seconds(time));
     this.head.style.left = `${100 * time / this.end}%`;
@@ -816,10 +950,11 @@ export class Transport {
 /** Returns a function that plays from a time. @param {Element} box @param {Reel} film */
 function playerAdd(box, film) {
   const [scene, facts, story] = ["scene", "facts", "story"].map((name) => html("div", { class: name }));
+  const peak = flowPeak(film);
   const transport = new Transport((time) => {
     const state = stateAt(film, time);
     scene.replaceChildren(...sceneView(film, state));
-    facts.replaceChildren(...factsView(film, state));
+    facts.replaceChildren(film.flow ? flowView(film.flow, state, peak) : "", ...factsView(film, state));
   });
   const follow = (/** @type {string | undefined} */ name) => {
     if (film.logs) film.logs.chosen = name;
@@ -831,7 +966,7 @@ function playerAdd(box, film) {
   if (film.logs) transport.factor.after(followerOf(scene, () => film.logs, follow));
   scene.addEventListener("pointerdown", () => transport.stop());
   box.append(scene, transport.controls,
-    html("div", { class: "timeline" }, ...waitingView(backlogOf(film, false)), ...lanes,
+    html("div", { class: "timeline" }, ...waitingView(backlogOf(film)), ...lanes,
       ...axisView(film.end), transport.over), story, facts);
   transport.load([film], film.end);
   transport.pause(film.start);

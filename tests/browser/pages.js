@@ -184,7 +184,7 @@ async function watch(page, button, tenths) {
   await button.dispatchEvent("click");
   while (seen.length < tenths) {
     seen.push(await page.locator(".film").evaluate((film) => ({
-      time: parseFloat(film.querySelector("output").value),
+      time: parseFloat(film.querySelector("input").getAttribute("aria-valuetext")),
       head: parseFloat(film.querySelector(".head").style.left),
       candidate: film.querySelector(".node.candidate .name")?.textContent,
       flying: film.querySelector(".flying text")?.textContent ?? "",

@@ -43,8 +43,7 @@ static void filming_transfer(void *context, const struct transfer *transfer)
 static void filming_recorded(void *context, const struct history_event *event)
 {
     struct filming *filming = context;
-    if (event->kind == HISTORY_OBSERVED)
-        animation_observed(filming->animation, event->time_ns, event->observation);
+    animation_recorded(filming->animation, event);
     if (event->kind == HISTORY_BREACH && !properties_any(filming->violated)) {
         filming->violated = event->verdict->violated;
         filming->message = event->verdict->violation;
