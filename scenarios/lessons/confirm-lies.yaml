@@ -5,12 +5,12 @@ description: >
   the cache survives.
 duration: 10s
 drain: {for: 20s}
-measures: {deadline: 10s}
+measures: {deadline: 5s}
 cluster: {disk: {fsync: 2ms}, client-detector: {timeout: 500ms}}
 queues: {orders: {}}
-producers: {web: {queue: orders, rate: 10/s}}
-consumers: # slower than the producer
-  worker: {queue: orders, prefetch: 1, service: 130ms, dedupe: {window: 1000}}
+producers: # a burst leaves messages waiting at 5 s
+  web: {queue: orders, rate: {3900ms: 5/s, 4s: 30/s, 4900ms: 30/s, 5s: 5/s}}
+consumers: {worker: {queue: orders, prefetch: 1, service: 70ms, dedupe: {window: 1000}}}
 variants:
   no-fsync:
     queues: {orders: {fsync: never}}

@@ -5,13 +5,13 @@ description: >
   second, and nothing is lost.
 duration: 10s
 drain: {for: 20s}
-measures: {deadline: 10s}
+measures: {deadline: 5s}
 cluster: {nodes: 3}
 network: {latency: 2ms}
 queues: {orders: {replication: passive, confirm-after: primary, ship: {every: 2s}}}
-producers: {web: {queue: orders, rate: 10/s}}
-consumers: # slower than the producer
-  worker: {queue: orders, prefetch: 1, service: 130ms, dedupe: {window: 1000}}
+producers: # a burst leaves messages waiting at 5 s
+  web: {queue: orders, rate: {3900ms: 5/s, 4s: 30/s, 4900ms: 30/s, 5s: 5/s}}
+consumers: {worker: {queue: orders, prefetch: 1, service: 70ms, dedupe: {window: 1000}}}
 variants:
   hasty:
     cluster: {detector: {timeout: 100ms}}

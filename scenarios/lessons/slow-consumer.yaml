@@ -5,6 +5,7 @@ description: >
   unacknowledged messages. A prefetch of 1 also helps.
 duration: 10s
 drain: {for: 30s}
+measures: {deadline: 2s}
 queues: {tasks: {}}
 producers: {web: {queue: tasks, rate: 20/s}}
 consumers: {worker: {queue: tasks, count: 3, service: 50ms}}
