@@ -16,7 +16,7 @@
 ##   make test-mutants  plant a few known bugs, selected by the commit, and check that crashq finds them
 ##   make test-real     install RabbitMQ, NATS and Kafka into a cache, and test the commands for real brokers and programs
 ##   make test-plans    install the same brokers, and apply audit plans to them
-##   make test-browser  install Chromium, and test the pages of `crashq report` and `crashq explore` in it
+##   make test-browser  install Chromium and Firefox, and test the pages of `crashq report` and `crashq explore`
 ##   make test-install  install the last commit from a clone and from a package, and use it
 ##   make stage-NAME    run one stage from tests/stages.ini, unless it has passed on the same git tree; ALL=1 runs it anyway
 ##   make lint          run clang-format, clang-tidy, shellcheck, gofmt, pyflakes, mypy, tsc and eslint

@@ -1,5 +1,6 @@
 // Keeps the picture in the address of the page, and opens the picture of an address. The part after '#' has no sign that
 // a shell would change: scenario=BASE64URL/sides=passive,active/at=5.2/seed=1. Later releases must still read it.
+// "/edited" before the seed says that the scenario has changed since its description was written.
 import { SHARED, change, notify, on, open, restore, session, work, workReplace } from "./session.js";
 import { transport } from "./stage.js";
 
@@ -19,16 +20,18 @@ function decoded(code) {
 
 /** The seed comes last, so that an address that lost its end is not taken for a shorter scenario. */
 export function fragment() {
-  const { text, sides, time } = work();
-  return `#scenario=${encoded(text)}/sides=${sides.join()}/at=${time ?? ""}/seed=${session.scenario?.seed}`;
+  const { text, sides, time, description, described } = work();
+  const edited = description && described !== text ? "/edited" : "";
+  return `#scenario=${encoded(text)}/sides=${sides.join()}/at=${time ?? ""}${edited}/seed=${session.scenario?.seed}`;
 }
 
 const hasScenario = () => location.hash.startsWith("#scenario=");
 
 function addressRead() {
-  const [, code, sides, at, seed] = location.hash.match(/^#scenario=([\w-]+)\/sides=([\w,-]+)\/at=([\d.e-]*)\/seed=(\d+)$/) ?? [];
+  const [, code, sides, at, edited, seed] =
+    location.hash.match(/^#scenario=([\w-]+)\/sides=([\w,-]+)\/at=([\d.e-]*)(\/edited)?\/seed=(\d+)$/) ?? [];
   try {
-    return { text: decoded(code), sides: sides.split(","), time: parseFloat(at) >= 0 ? parseFloat(at) : undefined, seed };
+    return { text: decoded(code), sides: sides.split(","), time: parseFloat(at) >= 0 ? parseFloat(at) : undefined, edited, seed };
   } catch {
     return undefined;
   }
@@ -51,6 +54,7 @@ export async function addressOpen() {
   if (wanted && wanted.text !== session.works[lesson]?.text) {
     lesson = SHARED;
     workReplace(SHARED, wanted.text);
+    if (wanted.edited) session.works[SHARED].described = "";
   }
   if (wanted) Object.assign(session.works[lesson], { sides: wanted.sides, time: wanted.time });
   on(["scenario"], () => session.scenario ? addressWrite() : history.replaceState(null, "", location.pathname));

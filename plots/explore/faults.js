@@ -1,5 +1,5 @@
 // Strikes on the picture of the cluster, and the faults as bars on the timeline.
-import { actorName, faultMarks, html, laneView, percent, seconds, svg } from "../report/report.js";
+import { faultMarks, html, laneView, percent, seconds } from "../report/report.js";
 import { change, element, session } from "./session.js";
 
 /**
@@ -22,38 +22,28 @@ const latest = () => Math.min(...session.scenario?.sides.map(({ duration }) => d
 /** @param {Reel} film @param {Element} part */
 function aimOf(film, part) {
   const aim = part.getAttribute("data-actors") ?? "";
-  if (aim.startsWith("zone ")) return { target: aim, peer: undefined, kind: "zone", title: aim };
-  const actors = aim.split(" ").map(Number);
-  const names = actors.map((actor) => actorName(film, actor));
-  const roles = actors.map((actor) => {
+  if (/^\D/.test(aim)) return { target: aim, peer: undefined, kind: aim.split(" ")[0], title: aim };
+  const ends = aim.split(" ").map(Number).map((actor) => { // a box of several clients stands for its first one
     const client = film.clients.find((each) => each.actor === actor);
-    return !client ? "node" : client.consumes ? "consumer" : "producer";
+    const kind = !client ? "node" : client.consumes ? "consumer" : "producer";
+    return { kind, name: client?.name ?? film.nodes[actor], target: client ? `${kind} ${client.name}` : film.nodes[actor] };
   });
-  const [target, peer] = names.map((name, index) => roles[index] === "node" ? name : `${roles[index]} ${name}`);
-  return { target, peer, kind: peer ? "link" : roles[0], title: peer ? `the link ${names.join(" ↔ ")}` : names[0] };
+  const [{ target, kind, name }, peer] = ends;
+  return { target, peer: peer?.target, kind: peer ? "link" : kind, title: peer ? `the link ${name} ↔ ${peer.name}` : name };
 }
 
-/** Makes a button of each zone, node, client and link. A link gets a wider shape above its line.
- * @param {Element} cluster @param {Reel} film */
-export function aimable(cluster, film) {
-  cluster.setAttribute("role", "group");
-  for (const line of cluster.querySelectorAll("line")) {
-    const [a, b] = ["1", "2"].map((end) => ["x", "y"].map((axis) => Number(line.getAttribute(axis + end))));
-    const length = Math.hypot(b[0] - a[0], b[1] - a[1]);
-    const turn = Math.atan2(b[1] - a[1], b[0] - a[0]) * 180 / Math.PI;
-    line.after(svg("path", { class: "reach", d: `M0-8H${length}V8H0z`, transform: `translate(${a}) rotate(${turn})`,
-      "data-actors": line.getAttribute("data-actors") ?? "" }));
-    line.removeAttribute("data-actors");
-  }
-  for (const part of cluster.querySelectorAll("[data-actors]")) {
+/** Makes a button of each zone, node, client, link, group and dependency. @param {Element} view @param {Reel} film */
+export function aimable(view, film) {
+  view.setAttribute("role", "group");
+  for (const part of view.querySelectorAll("[data-actors]")) {
     part.setAttribute("role", "button");
     part.setAttribute("tabindex", "0");
     const role = part.querySelector(".role");
-    if (!part.querySelector(".name")?.textContent?.startsWith("…")) part.querySelector("title")?.remove();
+    if (!part.querySelector(".name")?.textContent?.includes("…")) part.querySelector("title")?.remove();
     role?.before(" ");
     part.setAttribute("aria-label", `Inject a fault into ${aimOf(film, part).title} ${role?.textContent ?? ""}`.trim());
   }
-  return cluster;
+  return view;
 }
 
 /** @param {Reel} film @param {Element} part @param {import("../report/report.js").Transport} transport */
@@ -71,7 +61,6 @@ export function menuOpen(film, part, transport) {
     return button;
   });
   menu.replaceChildren(html("div", {}, html("p", { id: "menu-title" }, `Inject a fault into ${title} at ${seconds(at)}`), ...choices));
-  menu.onclick = (event) => event.target === menu && menu.close(); // a click beside it
   menu.showModal();
   const { right, top } = part.getBoundingClientRect();
   const within = (/** @type {number} */ wish, /** @type {number} */ room) => `${Math.max(8, Math.min(wish, room - 8))}px`;
@@ -156,9 +145,16 @@ function faultRow(fault, films, end) {
   return [html("span", { class: "planned", title: `${fault.name}: ${fault.label}` }, remove, html("span", {}, fault.label)), lane];
 }
 
-/** The faults of both sides, each once. @param {Reel[]} films @param {number} end */
+/** The faults of both sides. Those that they share appear once, and the others name their side. @param {Reel[]} films @param {number} end */
 export function faultRows(films, end) {
-  const faults = new Map(session.scenario?.sides.flatMap((side) => side.faults).map((fault) => [fault.name, fault]));
-  return faults.size > 0 ? [...faults.values()].flatMap((fault) => faultRow(fault, films, end))
+  const sides = session.scenario?.sides ?? [];
+  const rows = sides.flatMap(({ name, faults }, side) => faults.flatMap((fault) => {
+    const shared = sides.every((each) => each.faults.some((other) => JSON.stringify(other) === JSON.stringify(fault)));
+    if (shared) return side === 0 ? faultRow(fault, films, end) : [];
+    return faultRow({ ...fault, label: `${name}: ${fault.label}` }, films.filter(({ run }) => run === name), end);
+  }));
+  const more = Math.max(0, ...sides.map((side) => side.more_faults));
+  const rest = more === 0 ? [] : [html("span", {}, `${more} more`), html("div", { class: "rail empty" }, "These faults are only in the text.")];
+  return rows.length > 0 ? [...rows, ...rest]
     : [html("span", {}, "faults"), html("div", { class: "rail empty" }, "None yet. Click a node, a link or a client.")];
 }

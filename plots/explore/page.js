@@ -2,10 +2,11 @@
 // text nodes. The server decides all that concerns brokers and verdicts.
 import { html } from "../report/report.js";
 import { addressOpen } from "./address.js";
+import { questionsBegin } from "./questions.js";
 import { STANDALONE, ask } from "./server.js";
-import { OPENED, SHARED, change, element, notify, on, open, session, store, travel, work, workReplace } from "./session.js";
+import { OPENED, QUESTION, SHARED, change, element, notify, on, open, session, store, travel, work, workReplace } from "./session.js";
 import { settingsBegin } from "./settings.js";
-import { button, refill, stageBegin, transport } from "./stage.js";
+import { button, refill, stageBegin, stageShow, transport } from "./stage.js";
 import { compare, figureShow, studiesBegin } from "./studies.js";
 
 const FILE_BYTES_MAX = 2 ** 18; // as in command_explore.c
@@ -13,11 +14,13 @@ const LEAD_SHARE = 0.1; // of the run, which "Watch it" plays before the first f
 
 function tabsFill() {
   const { file, lessons } = session.opened;
-  const tabs = [...file === null ? [] : [["", file]], ...SHARED in session.works ? [[SHARED, "Shared"]] : [],
-    ...OPENED in session.works ? [[OPENED, "Your file"]] : [],
+  const others = [[SHARED, "Shared"], [OPENED, "Your file"], [QUESTION, "Question"]].filter(([name]) => name in session.works);
+  const tabs = [...file === null ? [] : [["", file]], ...others,
     ...lessons.map(({ name, title }, index) => [name, `${index + 1} ${title}`])];
   refill(element("lessons"), ...tabs.map(([name, title]) =>
     button(title, () => open(name), { class: "tab", "aria-current": String(name === session.lesson) })));
+  const current = element("lessons").querySelector("[aria-current=true]");
+  if (current instanceof HTMLElement) element("lessons").scrollLeft = current.offsetLeft + current.offsetWidth - element("lessons").clientWidth;
   element("undo").setAttribute("aria-disabled", String(work().past.length === 0 && work().draft === undefined));
   element("redo").setAttribute("aria-disabled", String(work().future.length === 0 || work().draft !== undefined));
 }
@@ -28,14 +31,15 @@ async function lessonStrike({ name, text }) {
   const untouched = own.text === text;
   session.seeksHarm = true;
   if (!await change({ edits: [{ action: "lesson", name }] })) return;
-  own.answered = untouched ? own.text : undefined;
+  if (untouched) own.described = own.text;
   store();
   guideFill();
 }
 
 function watch() {
   const faults = transport.films.flatMap(({ changes }) => changes.filter(([, kind]) => kind === "fault").map(([at]) => at));
-  transport.start(Math.max(0, Math.min(transport.end, ...faults) - LEAD_SHARE * transport.end));
+  stageShow();
+  transport.start(Math.max(0, (faults.length > 0 ? Math.min(...faults) : 0) - LEAD_SHARE * transport.end));
 }
 
 /** @param {string} id @param {() => Promise<void>} act */
@@ -46,26 +50,33 @@ async function visit(id, act) {
   if (element(id).contains(document.activeElement)) element(id).scrollIntoView(); // the page has grown
 }
 
-/** The answer of a lesson is true of its own scenario, so it shows only for that text. */
+/** Text between backticks is code. @param {string} text */
+function proseViews(text) {
+  return text.trim().replace(/(\d) (?=[mµn]?s\b)/g, "$1\u00a0").split(/`([^`]+)`/).map((part, index) => index % 2 ? html("code", {}, part) : part);
+}
+
+/** A lesson withholds its description until there is a fault, also in a shared link. */
 function guideFill() {
-  const lesson = session.opened.lessons.find(({ name }) => name === session.lesson);
+  const { text, description, described } = work();
+  const lesson = session.opened.lessons.find((each) => each.name === session.lesson || each.text === text);
   const struck = session.scenario?.sides.some(({ faults }) => faults.length > 0);
-  const answered = lesson && work().answered === work().text;
+  const answered = session.scenario && description && (struck || !lesson);
   const invitation = "click any node, link or client to inject a fault at the current playback time.";
   element("question").textContent = session.scenario?.name ?? "";
-  element("hint").textContent = !session.scenario ? "This scenario cannot be run. The reason is shown above its text."
-    : answered ? lesson.answer
-    : struck ? "Drag a fault on the timeline, inject another, or change a setting below. Click a message to trace it."
-      : `There are no faults yet. ${lesson ? `Press the button, or ${invitation}` : `Now ${invitation}`}`;
+  element("hint").replaceChildren(...answered
+    ? [described === text ? "" : html("mark", {}, "The scenario has changed since this was written:"), " ", ...proseViews(description)]
+    : [!session.scenario ? "This scenario cannot be run. The reason is shown above its text."
+      : struck ? "Drag a fault on the timeline, inject another, or change a setting below. Click a message to trace it."
+        : `There are no faults yet. ${lesson ? `Press the button, or ${invitation}` : `Now ${invitation}`}`]);
   element("check").hidden = !session.scenario?.check;
   element("check").textContent = "This page shows one simulated run, and cannot run the model checker. " +
     `To check every order of events, download the scenario, and run: ${session.scenario?.check}`;
   element("guide").classList.toggle("answered", Boolean(answered));
   const first = { class: "primary", "data-focus": "first" };
-  refill(element("steps"), ...struck
-    ? [button("Watch it", watch, first), button("Check 30 seeds", () => visit("seeds", compare)),
-      button("Get a plot", () => visit("take", () => figureShow("figure", "timeline")))]
-    : [lesson ? button(lesson.click, () => lessonStrike(lesson), { ...first, class: "primary call" }) : html("span", {})]);
+  refill(element("steps"), ...lesson && !struck ? [button(lesson.click, () => lessonStrike(lesson), { ...first, class: "primary call" })]
+    : [button("Watch it", watch, first), button("Check 30 seeds", () => visit("seeds", compare)),
+      button("Settings", () => element("change").scrollIntoView()),
+      button("Get a plot", () => visit("take", () => figureShow("figure", "timeline")))]);
 }
 
 /** Windows tools often save UTF-16 or a legacy code page. @param {Uint8Array} bytes */
@@ -101,6 +112,8 @@ function begin(opened) {
   stageBegin();
   settingsBegin();
   studiesBegin();
+  questionsBegin();
+  element("version").textContent = opened.version;
   on(["scenario", "problems"], tabsFill);
   on(["scenario"], guideFill);
   element("licences").hidden = !STANDALONE;
@@ -110,6 +123,9 @@ function begin(opened) {
   element("undo").addEventListener("click", () => travel("past"));
   element("redo").addEventListener("click", () => travel("future"));
   element("notice").addEventListener("click", () => notify(""));
+  for (const dialog of document.querySelectorAll("dialog")) { // a click outside it
+    dialog.addEventListener("click", ({ target }) => target === dialog && dialog.close());
+  }
   addEventListener("keydown", shortcut);
   addressOpen();
 }

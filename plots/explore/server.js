@@ -6,27 +6,31 @@ import { workerAsk } from "./workers.js";
  *            at?: string, length?: string}} Edit
  * @typedef {{text?: string, lesson?: string, sides?: string[], side?: number, edits?: Edit[], subject?: string,
  *            format?: string}} Order
- * @typedef {{name: string, title: string, click: string, question: string, answer: string, text: string}} Lesson
+ * @typedef {{name: string, title: string, click: string, text: string}} Lesson
+ * @typedef {{question: string, profile: string, text: string}} Question
  * @typedef {{name: string, label: string, targets: string, help: string}} Strike
- * @typedef {{file: string | null, text: string | null, strikes: Strike[], lessons: Lesson[],
- *            figures: {kind: string, help: string, seeds: boolean}[]}} Opened
+ * @typedef {{file: string | null, text: string | null, version: string, strikes: Strike[], lessons: Lesson[],
+ *            questions: Record<string, Question>, figures: {kind: string, help: string, seeds: boolean}[]}} Opened
  * @typedef {{label: string, entry: string | null, path: string, help: string, value: string | null,
  *            real: string | null, values: string[]}} Control
  * @typedef {{name: string, label: string, moves: boolean, stretches: boolean, at: number | null,
  *            length: number | null}} PlannedFault
- * @typedef {{name: string, command: string, duration: number, controls: Control[], faults: PlannedFault[]}} Side
+ * @typedef {{name: string, command: string, duration: number, controls: Control[], faults: PlannedFault[],
+ *            more_faults: number}} Side
  * @typedef {{line: number, text: string}} Problem
- * @typedef {{text: string, name: string, seed: string, check: string | null, notes: Problem[], variants: string[],
- *            sides: Side[]}} Scenario
+ * @typedef {{text: string, name: string, description: string | null, seed: string, check: string | null,
+ *            notes: Problem[], variants: string[], sides: Side[]}} Scenario
  * @typedef {{verdict: string | null, tone: string | null, reasons: string[], statements: string[], notes: string[],
  *            details: string[]}} Conclusion
- * @typedef {{label: string, help: string, words: string, value: number | null, shown: boolean,
+ * @typedef {{key: string, label: string, help: string, words: string, value: number | null, shown: boolean,
  *            more_is_better: boolean}} Score
  * @typedef {Conclusion & {fingerprint: string, scorecard: Score[]}} Answer
- * @typedef {{caption: string, aligns: string, rows: {marked: boolean, cells: string[]}[]}} Table
+ * @typedef {{caption: string, aligns: string, rows: {marked: boolean, cells: string[]}[], diagram?: string,
+ *            narrow_diagram?: string}} Table
  * @typedef {{name: string, base64: string}} Download
  * @typedef {{opened?: Opened, scenario?: Scenario, problems?: {list: Problem[]}, answer?: Answer,
- *            picture?: {film?: string, why?: string}, story?: {tables: Table[]},
+ *            picture?: {film?: string, why?: string, omissions: string[]}, story?: {tables: Table[]},
+ *            contrast?: {sides: string[]},
  *            progress?: {done: number, whole: number, text: string},
  *            comparison?: Conclusion & {tables: Table[], command: string},
  *            found?: {text: string, seed?: string, faults?: string | null}, file?: Download, saved?: {text: string},

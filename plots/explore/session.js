@@ -4,12 +4,13 @@ import { reelOf } from "../report/report.js";
 import { ask } from "./server.js";
 
 /**
- * `draft` is typed text that does not load. `stored` is the content of the user's file.
+ * `draft` is typed text that does not load. `stored` is the content of the user's file, or the start of the lesson.
+ * `described` is the text for which `description` was written.
  * @typedef {{text: string, sides: string[], draft?: string}} Version
  * @typedef {Version & {past: Version[], future: Version[], stored?: string, time?: number,
- *                      answered?: string}} Work
+ *                      description?: string, described?: string}} Work
  * @typedef {{answer?: import("./server.js").Answer, film?: import("../report/report.js").Reel, why?: string,
- *            failure?: string, answered?: boolean, done?: boolean}} Result
+ *            omissions?: string[], failure?: string, answered?: boolean, done?: boolean}} Result
  * @typedef {{text?: string, sides?: string[], edits?: import("./server.js").Edit[], typed?: boolean}} Change
  * @typedef {"scenario" | "answer" | "film" | "problems"} Topic
  */
@@ -18,10 +19,11 @@ const HISTORY_MAX = 100;
 const STORAGE = "crashq explore";
 export const SHARED = "shared"; // in place of a lesson: the scenario of an address
 export const OPENED = "opened"; // or a file that the user chose on the page
+export const QUESTION = "question"; // or one of the shipped questions
 
 export const session = {
   /** @type {import("./server.js").Opened} */
-  opened: { file: null, text: null, strikes: [], lessons: [], figures: [] },
+  opened: { file: null, text: null, version: "", strikes: [], lessons: [], questions: {}, figures: [] },
   lesson: "", // "": the user's file
   /** @type {Record<string, Work>} */
   works: {},
@@ -31,6 +33,7 @@ export const session = {
   problems: [],
   /** By side. A result keeps the parts of the one before it until its own arrive. @type {Result[]} */
   results: [],
+  contrasts: false, // the search for the two variants that differ most is running
   seeksHarm: false, // the player goes to the moment of harm when the films have arrived
 };
 
@@ -66,7 +69,7 @@ export function work() {
 /** Puts another scenario into a tab. Undo brings the previous one back. @param {string} tab @param {string} text */
 export function workReplace(tab, text) {
   const before = session.works[tab];
-  session.works[tab] = { text, sides: [], future: [],
+  session.works[tab] = { text, stored: text, sides: [], future: [],
     past: before ? [...before.past, { text: before.draft ?? before.text, sides: before.sides }] : [] };
 }
 
@@ -132,7 +135,9 @@ function scenarioAccept(scenario, remembers) {
     own.past = [...own.past.slice(1 - HISTORY_MAX), { text: own.text, sides: own.sides }];
     own.future = own.future.filter(({ draft }) => draft !== undefined);
   }
-  Object.assign(own, { text: scenario.text, sides, draft: undefined });
+  const description = scenario.description ?? "";
+  if (own.described === undefined || (own.description ?? description) !== description) own.described = scenario.text;
+  Object.assign(own, { text: scenario.text, sides, description, draft: undefined });
   const results = sides.map((_, side) => ({ ...session.results[side], failure: undefined, answered: false, done: false }));
   Object.assign(session, { scenario, problems: [], results });
   tell("scenario");
@@ -148,7 +153,7 @@ function resultAccept(side, { answer, picture, failure }) {
   if (failure && !answer) result.answer = undefined;
   if (picture) {
     result.film = picture.film ? reelOf({ ...JSON.parse(picture.film), run: work().sides[side] }) : undefined;
-    result.why = picture.why;
+    Object.assign(result, { why: picture.why, omissions: picture.omissions });
   }
   result.done = Boolean(picture || failure);
   tell(result.done ? "film" : "answer");
@@ -165,6 +170,21 @@ function refusalAccept(wanted, { problems, failure }) {
     notify(failure?.text ?? `Not changed: ${problems?.list[0].text}.`);
   }
   tell("problems");
+}
+
+/** Replaces the first two variants by the two that differ most. Any change ends the search. @param {AbortSignal} signal */
+async function contrastShow(signal) {
+  /** @type {import("./server.js").Reply} */
+  let last = {};
+  await ask("contrast", order(), (reply) => { last = reply; }, signal);
+  turn = turn.then(async () => {
+    const sides = last.contrast?.sides ?? work().sides;
+    if (signal.aborted || (sides.join() !== work().sides.join() && work().draft === undefined && await perform({ sides }, false))) return true;
+    if (last.failure) notify(`These are the first two variants, and others may differ more. ${last.failure.text}`);
+    session.contrasts = false;
+    tell("film");
+    return true;
+  });
 }
 
 /** Each side has a request of its own, so they run at the same time. Resolves to whether the scenario has loaded.
@@ -185,7 +205,10 @@ function perform(wanted, remembers) {
         running.abort();
         running = mine;
         if (reply.scenario.sides.length > asked.length) run(1);
+        const { variants } = reply.scenario; // the first one is the scenario itself
+        session.contrasts = variants.length > 3 && (request.sides.length === 0 || request.sides.some((name) => !variants.includes(name)));
         scenarioAccept(reply.scenario, remembers);
+        if (session.contrasts) contrastShow(mine.signal);
       } else {
         refusalAccept(wanted, reply);
       }
@@ -197,6 +220,8 @@ function perform(wanted, remembers) {
 
 export function runsStop() {
   running.abort();
+  session.contrasts = false;
+  tell("film");
   session.results.forEach(({ done }, side) =>
     done || resultAccept(side, { failure: { text: "You stopped this run. Change the scenario or reload the page to run it again." } }));
 }
@@ -235,11 +260,13 @@ export function travel(from) {
 /** Each lesson and the user's file keep their own work. @param {string} lesson */
 export function open(lesson) {
   return turn = turn.then(async () => {
-    const start = session.opened.lessons.find(({ name }) => name === lesson)?.text ?? session.opened.text ?? "";
+    const taught = session.opened.lessons.find(({ name }) => name === lesson);
+    const start = taught?.text ?? session.opened.text ?? "";
     running.abort();
     notify("");
-    Object.assign(session, { lesson, results: [], seeksHarm: !session.works[lesson] && lesson === "" });
-    const { draft } = session.works[lesson] ??= { text: start, sides: [], past: [], future: [], stored: start };
+    if (!session.works[lesson] || (taught && session.works[lesson].stored !== start)) workReplace(lesson, start); // a new release
+    const { draft, time } = session.works[lesson];
+    Object.assign(session, { lesson, results: [], contrasts: false, seeksHarm: !taught && time === undefined });
     session.scenario = undefined;
     const loaded = await perform({}, false);
     if (!loaded) tell("scenario"); // removes the results of the previous tab

@@ -1,11 +1,13 @@
 // The controls, with a column for each side, and the text of the scenario.
 import { html } from "../report/report.js";
+import { headlineViews } from "./measures.js";
 import { change, element, notify, on, session, store, work } from "./session.js";
-import { button, refill, scorecardView } from "./stage.js";
+import { button, refill } from "./stage.js";
 
 /** @typedef {import("./server.js").Control} Control */
 
 const TYPING_MS = 500;
+const PROBLEMS_SHOWN = 5;
 
 const field = /** @type {HTMLTextAreaElement} */ (element("yaml"));
 const both = /** @type {HTMLInputElement} */ (element("both"));
@@ -80,7 +82,7 @@ function controlsFill() {
 function outcomeFill() {
   outcome.replaceChildren(html("th", { scope: "row" }, "Result"), ...session.results.map(({ answer, answered }, side) =>
     html("td", { class: answered ? "" : "stale" }, html("dl", { class: "measures" },
-      ...answer ? scorecardView(answer, session.results[1 - side]?.answer) : []))));
+      ...answer ? headlineViews(answer, session.results[1 - side]?.answer) : []))));
 }
 
 // ---- the text ----
@@ -110,9 +112,10 @@ function textFill() {
   if (!typing && !unsent && field.value !== text) field.value = text;
   field.setAttribute("aria-invalid", String(invalid));
   linesFill();
-  element("problems").replaceChildren(...problems.slice(0, 5).map(({ line, text: message }) =>
+  element("problems").replaceChildren(...problems.slice(0, PROBLEMS_SHOWN).map(({ line, text: message }) =>
     html("p", { class: invalid ? "problem" : "note" },
       line > 0 ? button(`Line ${line}`, () => lineSelect(line), { class: "link" }) : "", line > 0 ? ": " : "", message)),
+  problems.length > PROBLEMS_SHOWN ? html("p", { class: "note" }, `And ${problems.length - PROBLEMS_SHOWN} more.`) : "",
   invalid && session.scenario ? html("p", { class: "note" }, "The results shown are from the last version that ran.") : "");
 }
 

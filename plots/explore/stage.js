@@ -1,13 +1,11 @@
 // The sides with their clusters and answers, and the one clock and timeline of both.
-import { Transport, axisView, backlogOf, clusterView, followerOf, html, laneView, lanesOf, logsView, seconds, stateAt,
-  storyOf, storyView, waitingView } from "../report/report.js";
+import { Transport, axisView, backlogOf, clusterView, flowPeak, flowView, followerOf, html, laneView, lanesOf, logsView, seconds,
+  stateAt, storyOf, storyView, waitingView } from "../report/report.js";
 import { aimable, faultRows, menuOpen } from "./faults.js";
+import { headlineViews, scorecardViews } from "./measures.js";
 import { ask } from "./server.js";
 import { change, element, on, order, runsStop, session, work } from "./session.js";
 
-/** @typedef {import("./server.js").Answer} Answer */
-
-const NOTABLE = 0.05; // a smaller share is no difference worth a mark
 const ROUNDING = 5e-7; // of the times in a story
 const LEGEND = [["waiting", "unprocessed messages"], ["publish", "publishing stopped"], ["delivery", "delivery stopped"],
   ["delivery late", "late"], ["election", "new leader"], ["loss", "lost messages"]];
@@ -43,17 +41,15 @@ export function noteViews({ notes, details }, open = false) {
       html("ul", {}, ...details.map((text) => html("li", {}, text))))];
 }
 
-/** Both sides have the same rows. Those that differ are marked, and so is the worse one of two.
- * @param {Answer} answer @param {Answer | undefined} other */
-export function scorecardView(answer, other) {
-  return answer.scorecard.flatMap(({ label, help, words, value, shown, more_is_better }, index) => {
-    const theirs = other?.scorecard[index];
-    const [own, their] = [value ?? NaN, theirs?.value ?? NaN]; // a bound is not ranked
-    const alike = !theirs || theirs.words === words || !(Math.abs(own - their) >= NOTABLE * Math.max(own, their));
-    const mark = alike ? "" : (more_is_better ? own < their : own > their) ? "differs worse" : "differs";
-    return shown || theirs?.shown ? html("div", { class: mark, title: help }, html("dt", {}, label), html("dd", {}, words)) : [];
-  });
+/** The diagram is an image, so its texts cannot reach the page. @param {import("./server.js").Table} table */
+function diagramView({ diagram, narrow_diagram: narrow }) {
+  const source = (/** @type {string} */ text) => `data:image/svg+xml,${encodeURIComponent(text)}`;
+  return !diagram ? html("p", { class: "note" }, "This message has too many events for a diagram.")
+    : html("picture", { class: "diagram" }, narrow ? html("source", { media: "(max-width: 40em)", srcset: source(narrow) }) : "",
+      html("img", { src: source(diagram), alt: "Sequence diagram of the events that follow" }));
 }
+
+let peak = 0; // the backlogs in the flows of both sides have one scale
 
 export const transport = new Transport((time) => {
   cards.forEach((card) => card.draw(time));
@@ -64,22 +60,32 @@ class Card {
   /** @param {number} side */
   constructor(side) {
     this.side = side;
-    this.title = html("div", { class: "title" });
-    this.picture = html("div", { class: "picture" });
-    this.words = html("div", { class: "words" });
-    this.notes = html("div", { class: "notes" });
-    this.logs = html("div", { class: "shelf" });
-    this.story = html("div", { class: "story" });
+    const part = (/** @type {string} */ name) => html("div", { class: name });
+    this.title = part("title");
+    this.words = part("words");
+    this.flow = part("stations");
+    this.picture = part("picture");
+    this.logs = html("div", { class: "shelf", tabindex: 0, role: "group", "aria-label": `Messages of side ${side + 1}` });
+    this.notes = part("notes");
+    this.story = part("story");
+    this.names = [html("b", {}), html("b", {})];
+    this.headline = html("dl", { class: "measures headline" });
     this.measures = html("dl", { class: "measures" });
     this.event = html("span", { class: "event" });
     this.waiting = html("span", { class: "running" }, html("progress", { "aria-label": "Running" }), button("Stop", runsStop, { class: "link" }));
     this.telling = new AbortController();
-    const follower = followerOf(this.logs, () => this.film?.logs, (name) => this.follow(name));
-    this.view = html("article", { class: "card side" }, this.title, this.picture, this.words, this.measures, this.notes,
-      this.logs, html("div", { class: "foot" }, this.event, follower), this.story);
-    for (const part of [this.picture, this.logs]) part.addEventListener("pointerdown", () => transport.stop());
-    this.picture.addEventListener("click", (event) => this.aim(event));
-    this.picture.addEventListener("keydown", (event) => ["Enter", " "].includes(event.key) && this.aim(event));
+    this.more = button("All measures", measuresShow, { class: "link" });
+    this.all = html("details", { class: "all" }, html("summary", {}, "All measures"), this.measures);
+    this.view = html("article", { class: "card side" }, this.title, this.headline, this.words, html("div", { class: "live" },
+      this.flow, html("div", { class: "parts" }, this.picture, this.logs), html("div", { class: "foot" }, this.names[0], this.event, this.more)));
+    this.result = html("div", { class: "card result" },
+      html("div", { class: "row" }, this.names[1], followerOf(this.logs, () => this.film?.logs, (name) => this.follow(name))),
+      this.notes, this.all, this.story);
+    for (const moving of [this.flow, this.picture, this.logs]) moving.addEventListener("pointerdown", () => transport.stop());
+    for (const target of [this.flow, this.picture]) {
+      target.addEventListener("click", (event) => this.aim(event));
+      target.addEventListener("keydown", (event) => ["Enter", " "].includes(event.key) && this.aim(event));
+    }
   }
 
   get film() {
@@ -100,17 +106,24 @@ class Card {
     const { film } = this;
     const state = film && stateAt(film, time);
     const last = film?.events.filter(([at]) => at <= time).pop();
+    refill(this.flow, film?.flow && state ? aimable(flowView(film.flow, state, peak), film) : "");
     refill(this.picture, film && state ? aimable(clusterView(film, state), film) : "");
     this.logs.replaceChildren(film?.logs && state ? logsView(film, film.logs, state) : "");
     this.event.textContent = last ? `${seconds(last[0])}: ${last[1]}` : "";
   }
 
-  /** The steps in the film come at once, and then the whole trace. @param {string | undefined} name */
+  /** The steps in the film come at once, and then the whole trace with its diagram. @param {string | undefined} name */
   follow(name) {
     const { film } = this;
-    const tell = (/** @type {import("../report/report.js").Line[]} */ lines) => this.story.replaceChildren(
-      ...storyView(`Trace of ${name}`, lines, (time) => transport.pause(Math.min(time + ROUNDING, transport.end)),
-        () => this.follow(undefined)));
+    const seek = (/** @type {number} */ time) => {
+      transport.pause(Math.min(time + ROUNDING, transport.end));
+      stageShow();
+    };
+    const tell = (/** @type {import("../report/report.js").Line[]} */ lines, /** @type {Node | string} */ diagram = "") => {
+      const [head, list] = storyView(`Trace of ${name}`, lines, seek, () => this.follow(undefined));
+      this.story.replaceChildren(head, diagram, list);
+      this.story.scrollIntoView();
+    };
     this.telling.abort();
     this.story.replaceChildren();
     if (film?.logs) film.logs.chosen = name;
@@ -118,12 +131,11 @@ class Card {
     if (!film || name === undefined) return;
     this.telling = new AbortController();
     tell(storyOf(film, name));
-    this.story.scrollIntoView({ block: "nearest" });
     ask("story", { ...order(), side: this.side, subject: name }, ({ story }) => {
-      const rows = story?.tables[0]?.rows.slice(1).filter(({ cells }) => isFinite(parseFloat(cells[0])));
-      if (!rows) return;
-      tell(rows.map(({ cells: [time, who, text], marked }) => [parseFloat(time), `${who}: ${text}`, marked]));
-      this.story.scrollIntoView({ block: "nearest" });
+      const table = story?.tables[0];
+      let time = 0; // the row that stands for omitted lines has none
+      if (table) tell(table.rows.slice(1).map(({ cells: [at, who, text], marked }) =>
+        [time = parseFloat(at) || time, who ? `${who}: ${text}` : text, marked]), diagramView(table));
     }, this.telling.signal);
   }
 
@@ -142,7 +154,6 @@ class Card {
     return [variants.length > 1 ? chooser : html("b", {}, "The cluster"), other];
   }
 
-  /** The caption of the logs. */
   whyView() {
     const { why } = session.results[this.side];
     const lost = this.film?.logs?.followed;
@@ -151,44 +162,84 @@ class Card {
 
   tell() {
     const result = session.results[this.side];
-    this.view.hidden = !result;
+    this.view.hidden = this.result.hidden = !result;
     if (!result) return;
-    const { answer, answered, done, failure } = result;
+    const { answer, answered, done, failure, omissions = [] } = result;
     const other = session.results[1 - this.side];
     const [chooser, closer] = this.chooserView();
+    const busy = !done || session.contrasts;
+    const remarks = omissions.length + (answer?.notes.length ?? 0);
+    for (const name of this.names) name.textContent = session.scenario?.variants.length === 1 ? "This run" : work().sides[this.side];
     this.view.setAttribute("aria-label", `Side ${this.side + 1}: ${work().sides[this.side]}`);
-    this.view.setAttribute("aria-busy", String(!done));
-    this.view.classList.toggle("stale", !answered || session.problems.length > 0);
-    refill(this.title, chooser, done ? "" : this.waiting, closer);
-    refill(this.words, failure ? html("p", { class: "problem" }, failure) : "", ...answer ? conclusionViews(answer) : []);
-    refill(this.notes, ...answer ? noteViews(answer, this.notes.querySelector("details")?.open) : [], this.whyView());
-    this.measures.replaceChildren(...answer ? scorecardView(answer, other?.answer) : []);
+    this.view.setAttribute("aria-busy", String(busy));
+    for (const view of [this.view, this.result]) view.classList.toggle("stale", !answered || session.contrasts || session.problems.length > 0);
+    refill(this.title, chooser, closer, busy ? this.waiting : "");
+    refill(this.words, failure ? html("p", { class: "problem" }, failure) : "", ...session.contrasts
+      ? ["Looking for the two variants that differ most…"] : answer ? conclusionViews(answer) : []);
+    refill(this.notes, this.whyView(), ...omissions.map((text) => html("p", { class: "caveat" }, text)),
+      ...answer ? noteViews(answer, this.notes.querySelector("details")?.open) : []);
+    this.more.replaceChildren("All measures", remarks === 0 ? "" : html("mark", {}, ` and ${remarks} ${remarks === 1 ? "note" : "notes"}`));
+    this.headline.replaceChildren(...answer ? headlineViews(answer, other?.answer) : []);
+    this.measures.replaceChildren(...answer ? scorecardViews(answer, other?.answer) : []);
   }
+}
+
+function measuresShow() {
+  cards.forEach((card) => { card.all.open = true; });
+  element("results").scrollIntoView({ block: "center" });
+}
+
+/** Scrolls to the moving parts. They have a box of their own only on a phone. */
+export function stageShow() {
+  element("stage").scrollIntoView({ block: "nearest" });
+  document.querySelector(".live")?.scrollIntoView();
 }
 
 const cards = [new Card(0), new Card(1)];
 const rows = html("div", { class: "rows" });
 
+/** The messages that wait or are in progress, at each step of the slider. Without a flow, only the waiting ones are known.
+ * @param {import("../report/report.js").Reel} film @param {number} end */
+function unprocessedOf(film, end) {
+  const { flow } = film;
+  const queues = flow?.stations.filter(({ kind }) => kind === "queue") ?? [];
+  let sample = 0;
+  return backlogOf({ ...film, end }).map((waiting, step, { length }) => {
+    while (flow && flow.times[sample + 1] <= end * step / (length - 1)) sample++;
+    return flow ? queues.reduce((sum, { values }) => sum + values[2 * sample] + values[2 * sample + 1], 0) : waiting;
+  });
+}
+
 /** All lanes of a side lie on each other. The backlogs of both have one scale.
  * @param {import("../report/report.js").Reel[]} films @param {number} end */
 function trackRows(films, end) {
-  const backlogs = films.map((film) => backlogOf({ ...film, end }, true));
+  const backlogs = films.map((film) => unprocessedOf(film, end));
   const most = Math.max(0, ...backlogs.flat());
   return films.flatMap((film, side) => [html("span", {}, html("b", {}, film.run)),
     html("div", { class: "track" }, ...waitingView(backlogs[side], most).slice(1),
       ...lanesOf(film).filter(([kind]) => kind !== "fault").map((lane) => laneView(lane, end)))]);
 }
 
+/** The first loss, or else the failover, or else the highest backlog. @param {import("../report/report.js").Reel[]} films */
+function harmTime(films) {
+  const elects = (/** @type {typeof films[0]} */ film) => lanesOf(film).some(([kind]) => kind === "election");
+  const harmed = session.results.find(({ why }) => why)?.film ?? films.find(elects);
+  const fullest = films.find((film) => flowPeak(film) === peak);
+  if (harmed || !fullest) return harmed?.start;
+  const backlog = unprocessedOf(fullest, fullest.end);
+  return Number((fullest.end * backlog.indexOf(Math.max(...backlog)) / (backlog.length - 1)).toFixed(3));
+}
+
 /** It waits for the films of all sides, so that the picture changes once. */
 function timelineFill() {
   const films = session.results.flatMap(({ film }) => film ?? []);
-  const complete = session.results.every(({ done }) => done);
+  const complete = session.results.every(({ done }) => done) && !session.contrasts;
   const duration = Math.max(...session.scenario?.sides.map((side) => side.duration) ?? [1]);
   const end = Math.max(duration, ...films.map((film) => film.end));
   refill(rows, ...faultRows(films, end), ...trackRows(films, end), ...axisView(end));
   if (!complete && films.length > 0) return;
-  const harmed = session.results.find(({ why }) => why)?.film ?? films[films.length - 1];
-  const time = complete && session.seeksHarm && harmed?.start ? harmed.start : work().time ?? duration / 2;
+  peak = Math.max(0, ...films.map(flowPeak));
+  const time = (complete && session.seeksHarm ? harmTime(films) : undefined) ?? work().time ?? duration / 2;
   session.seeksHarm &&= !complete;
   transport.load(films, end);
   transport.show(Math.min(time, end));
@@ -196,9 +247,10 @@ function timelineFill() {
 
 export function stageBegin() {
   const legend = LEGEND.map(([kind, text]) => html("span", {}, html("i", { class: kind }), text));
-  transport.speed.before(html("span", { class: "legend" }, ...legend));
   element("sides").append(...cards.map(({ view }) => view));
-  element("dock").append(transport.controls, html("div", { class: "timeline" }, rows, transport.over));
+  element("results").append(...cards.map(({ result }) => result));
+  element("dock").append(transport.controls, html("div", { class: "timeline" }, rows, transport.over), html("div", { class: "legend" }, ...legend));
+  transport.play.addEventListener("click", () => transport.frame && stageShow());
   on(["scenario"], () => {
     transport.stop();
     cards.forEach((card) => card.story.hasChildNodes() && card.follow(undefined));

@@ -131,9 +131,10 @@ async function share() {
   if (!session.scenario) return;
   const [kind, text] = STANDALONE ? ["link", new URL(fragment(), location.href).href] : ["command", `crashq explore '${fragment()}'`];
   const copied = await navigator.clipboard?.writeText(text).then(() => true, () => false); // plain HTTP has no clipboard
-  element("files").replaceChildren(
-    html("p", {}, `This ${kind} opens the same scenario and seed on any machine.${copied ? " It is on your clipboard." : ""}`),
-    html("pre", {}, html("code", {}, text)));
+  element("shared").replaceChildren(
+    html("p", {}, `This ${kind} opens the same scenario, description and moment on any machine.${copied ? " It is on your clipboard." : ""}`),
+    html("pre", { tabindex: 0 }, html("code", {}, text)));
+  /** @type {HTMLDialogElement} */ (element("sharing")).showModal();
 }
 
 function commandsFill() {

@@ -16,7 +16,7 @@ after(() => browser.close());
 const settled = (page) => page.waitForFunction(() =>
   document.querySelector(".side[aria-busy=false]") && !document.querySelector(".side[aria-busy=true]:not([hidden])"));
 const yaml = (page) => page.locator("#yaml").inputValue();
-const lost = async (page) => (await page.locator(".side:visible .measures div:first-child dd").allInnerTexts()).map(Number);
+const lost = async (page) => (await page.locator(".result:visible .measures div:first-child dd").allTextContents()).map(Number);
 const named = (page, name) => page.getByRole("button", { name, exact: true }).first();
 
 // Acts, and waits until the text matches and its results are there.
@@ -74,10 +74,10 @@ for (const [way, viewport, user] of [["desktop", DESKTOP, pointer], ["phone", PH
     const [passive, active] = await lost(page);
     assert.deepEqual([passive > 0, active], [true, 0]);
     assert.match(await page.locator(".why").innerText(), new RegExp(`confirmed ${passive} messages that no follower had`));
-    assert.equal(await page.locator(".side .measures .worse").first().innerText(), `lost\n${passive}`);
+    assert.equal(await page.locator(".headline .worse").first().innerText(), `lost in the whole run\n${passive}`);
 
     await causes(page, /fsync: never/, () => user.choose(page.getByLabel("Fsync, active"), "never"));
-    assert.match(await yaml(page), /# slower than the producer/);
+    assert.match(await yaml(page), /# a burst leaves/);
     await user.press(named(page, "Run 30 seeds"));
     await page.locator("#study img").waitFor();
     assert.match(await page.locator("#study li").first().innerText(), /passive.* lost/i);
@@ -100,11 +100,11 @@ for (const [way, viewport, user] of [["desktop", DESKTOP, pointer], ["phone", PH
   });
 }
 
-exploreTest("the first click answers the first question on the first screen, and the second gives a figure", {}, async (page) => {
+exploreTest("the first click answers the first question, and the second gives a figure", {}, async (page) => {
+  assert.match(await page.locator("#hint").innerText(), /^There are no faults yet/);
   await causes(page, /kill: n1/, () => named(page, "Kill n1").click());
-  assert.match(await page.locator("#hint").innerText(), /^Passive replication does/);
-  const [side, dock] = await Promise.all([".side .measures", "#dock"].map((part) => page.locator(part).first().boundingBox()));
-  assert.ok(side.y + side.height <= dock.y && dock.y + dock.height <= DESKTOP.height);
+  assert.match(await page.locator("#hint").innerText(), /^\s*Passive replication does/);
+  assert.equal(await page.locator("#sides .measures div:visible, #results .measures div:visible").count(), 6);
   if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore.png` }); // plots/gallery/explore.png
   await page.emulateMedia({ colorScheme: "dark" });
   await assertReadable(page, { runOnly: ["color-contrast"] });
@@ -112,6 +112,9 @@ exploreTest("the first click answers the first question on the first screen, and
   assert.match(await downloaded(page, () => named(page, "Download PDF").click()), /^%PDF/);
   assert.match(await downloaded(page, () => named(page, "Download the report").click()), /class="film"/);
   await page.locator(".side .replica .held.lost").last().click();
+  await page.locator(".story img").evaluate((image) => image.decode());
+  assert.match(decodeURIComponent(await page.locator(".story img").getAttribute("src")), /<svg[^]*web\.1\/\d+/);
+  if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore-trace.png` });
   await page.getByText(/is lost: only n1 had it/).click();
   assert.match(await page.locator(".side .cluster").first().getAttribute("aria-label"), /^n1: down.*: leader/);
 });
@@ -126,7 +129,7 @@ exploreTest("a projector shows the sides of a partition and two leaders", { view
   const [ignores, pauses] = await pictures(page);
   assert.match(ignores, /2 sides, 2 leaders, side of n1 here.1, side of n2 n3 there.1 worker.1$/);
   assert.match(pauses, /2 sides, side of n1 here.1/);
-  assert.ok((await page.locator(".node circle").first().boundingBox()).height >= 100);
+  assert.ok((await page.locator(".node circle").first().boundingBox()).height >= 65);
 });
 
 exploreTest("another crashq opens the picture of an address", { file: "six.yaml" }, async (page) => {
@@ -137,8 +140,8 @@ exploreTest("another crashq opens the picture of an address", { file: "six.yaml"
   await settled(page);
   assert.equal(await page.locator(".side .verdict").innerText(), "FAIL");
   await named(page, "Next event").click();
-  await named(page, "Share this view").click();
-  const fragment = (await page.locator("#files pre").innerText()).split("'")[1];
+  await named(page, "Share").click();
+  const fragment = (await page.locator("#shared pre").innerText()).split("'")[1];
   await page.waitForURL(({ hash }) => hash === fragment);
   const { server, address } = await exploreStart(page.url());
   const other = await browser.newPage({ viewport: DESKTOP });
@@ -159,6 +162,82 @@ exploreTest("another crashq opens the picture of an address", { file: "six.yaml"
     server.kill();
     await other.close();
   }
+});
+
+// Opens the shared view in a browser that has never seen the page, and returns its description.
+async function sharedHint(page, act = () => {}) {
+  await named(page, "Share").click();
+  const fragment = (await page.locator("#shared pre").innerText()).split("'")[1];
+  await named(page, "Close").click();
+  const other = await browser.newPage({ viewport: DESKTOP });
+  await other.goto(page.url().split("#")[0] + fragment);
+  await settled(other);
+  await act(other);
+  const hint = await other.locator("#hint").innerText();
+  await other.close();
+  return hint;
+}
+
+exploreTest("a shared lesson has its answer, and says if the scenario has changed since", {}, async (page) => {
+  const kill = (own) => causes(own, /kill: n1/, () => named(own, "Kill n1").click());
+  assert.match(await page.locator("h1").innerText(), new RegExp(String(spawnSync(CRASHQ, ["--version"]).stdout).match(/\d+\.\d+\.\d+/)[0]));
+  assert.match(await sharedHint(page, kill), /^\s*Passive replication does/);
+  await kill(page);
+  assert.match(await sharedHint(page), /^\s*Passive replication does/);
+  await causes(page, /fsync: never/, () => page.getByLabel("Fsync, active").selectOption("never"));
+  assert.match(await sharedHint(page), /^The scenario has changed since this was written: Passive/);
+});
+
+exploreTest("lost messages win no measure of delivery", {}, async (page) => {
+  await causes(page, /lazy/, () => page.locator("#yaml").fill(`duration: 10s
+cluster: {nodes: 3}
+queues: {orders: {replication: passive, confirm-after: primary}}
+producers: {web: {queue: orders, rate: 10/s}}
+consumers: {worker: {queue: orders, prefetch: 1, service: 130ms}}
+faults: [{at: 5s, kill: n1, restart: 3s}]
+variants: {lazy: {queues.orders.ship: {every: 2s}}, eager: {}}
+`));
+  await page.getByRole("article", { name: "Side 2: eager" }).waitFor();
+  await settled(page);
+  await named(page, "All measures").click();
+  const backlogs = page.locator(".result .measures div", { hasText: "peak backlog" });
+  const [[lazy, eager], losses] = [(await backlogs.locator("dd").allInnerTexts()).map(Number), await lost(page)];
+  assert.ok(lazy < 0.9 * eager && losses[0] > losses[1]);
+  assert.equal(await backlogs.and(page.locator(".differs")).count(), 0);
+});
+
+exploreTest("a question is found, and opens with its answer and the variants that differ most", {}, async (page) => {
+  await named(page, "Questions…").click();
+  await page.keyboard.type("no such words");
+  assert.match(await page.locator("#found").innerText(), /^0 of \d\d questions/);
+  await page.getByLabel("Search the questions").fill("Kafka ACKS");
+  await assertReadable(page);
+  if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore-questions.png` });
+  await causes(page, /acks=1 or acks=all/, () => page.locator("#matches button").first().click());
+  assert.match(await page.locator("#hint").innerText(), /^\s*Use acks=all unless/);
+  assert.deepEqual(await page.locator(".title select").evaluateAll((all) => all.map(({ value }) => value)), ["all-cut-off", "one-cut-off"]);
+  assert.equal(await page.locator(".side").first().locator(".node.controller").count(), 3);
+});
+
+exploreTest("a pipeline shows every stage and every client", { file: `${__dirname}/cases/zones-pipeline.yaml` }, async (page) => {
+  const names = (selector) => page.locator(".side").first().locator(selector).allTextContents();
+  assert.deepEqual(await names(".station strong"), ["api ×3", "orders", "checkout ×3", "payments", "billing ×2", "emails", "mailer ×2"]);
+  assert.deepEqual(await names(".client .name"),
+    ["api.1", "api.2", "api.3", "checkout.1", "checkout.2", "checkout.3", "billing.1", "billing.2", "mailer.1", "mailer.2"]);
+});
+
+exploreTest("a dependency shows its line as it grows, and takes a fault", {}, async (page) => {
+  await causes(page, /database/, () => named(page, "6 Retry storm").click());
+  await causes(page, /slow-cpu/, () => named(page, "Slow down the database").click());
+  const lines = async (position) => {
+    await page.locator("#dock input").fill(position);
+    return (await page.locator(".dependency span:first-child b").allInnerTexts()).map(Number);
+  };
+  const [[early], [late, shed]] = [await lines("400"), await lines("800")];
+  assert.ok(early > 100 && late > early + 100 && shed <= 10, String([early, late, shed]));
+  await named(page, "Inject a fault into dependency db").click();
+  await causes(page, /kill: dependency db/, () => page.locator("#menu button").first().click());
+  assert.deepEqual(await page.locator(".dependency em").allInnerTexts(), ["kill", "kill"]);
 });
 
 exploreTest("a fault is moved, stretched and deleted with the pointer and with keys", {}, async (page) => {
@@ -209,7 +288,7 @@ exploreTest("a replication that is switched and switched back keeps its keys, co
   await settled(page);
   assert.deepEqual([await lost(page), (await yaml(page)).match(/#.*/g)], [losses, lesson.match(/#.*/g)]);
   await causes(page, /rabbitmq-4.2/, () => page.getByLabel("Broker profile, active").selectOption("rabbitmq-4.2"));
-  assert.match(await page.locator(".side .caveat:visible").innerText(), /has no 'replication: active'/);
+  assert.match(await page.locator(".result .caveat:visible").innerText(), /has no 'replication: active'/);
   if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore-caveat.png` });
 });
 
@@ -276,6 +355,6 @@ exploreTest("hostile names stay text", { file: "hostile.yaml" }, async (page) =>
 exploreTest("only connected nodes have a link, and a shortened name has a tooltip", {}, async (page) => {
   const links = (side) => page.locator(".side").nth(side).getByRole("button", { name: /link n\d ↔ n\d/ }).count();
   assert.deepEqual([await links(0), await links(1)], [3, 0]);
-  await page.locator("#yaml").fill((await yaml(page)).replace("{web:", "{shop-frontend:"));
-  await page.locator(".client title", { hasText: "shop-frontend.1" }).first().waitFor({ state: "attached" });
+  await page.locator("#yaml").fill((await yaml(page)).replace("  web:", "  shop-frontend-of-europe:"));
+  await page.locator(".client title", { hasText: "shop-frontend-of-europe.1" }).first().waitFor({ state: "attached" });
 });

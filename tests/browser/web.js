@@ -3,9 +3,10 @@ const assert = require("node:assert/strict");
 const fs = require("node:fs");
 const path = require("node:path");
 const { describe, test, before, after } = require("node:test");
+const { gzipSync } = require("node:zlib");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { exploreStart } = require("./tools.js");
-const { launch, nativeAsk, shipped, shippedIn, siteStart, webAsk } = require("./web_tools.js");
+const { launch, nativeAsk, press, settled, shipped, shippedIn, shows, siteStart, webAsk } = require("./web_tools.js");
 
 const MARKUP = "<img src=//example.invalid onerror=alert(1)>";
 const CRASH = `name: "Größe ${MARKUP}"
@@ -25,16 +26,7 @@ faults: [{at: 9s, kill: n1, restart: 100ms}]
 ${more}`;
 
 const texts = (page, selector) => page.$$eval(selector, (all) => all.map((each) => each.id === "yaml" ? each.value : each.textContent));
-const shows = (page, selector, text) => page.waitForFunction((where, wanted) =>
-  [...document.querySelectorAll(where)].some((each) => each.textContent.includes(wanted)), { polling: 50 }, selector, text);
-const settled = (page) => page.waitForFunction(() =>
-  document.querySelector(".side[aria-busy=false]") && !document.querySelector(".side[aria-busy=true]:not([hidden])"), { polling: 50 });
 const decoded = ({ file }) => Buffer.from(file.base64, "base64").toString();
-
-async function press(page, name) {
-  await shows(page, "button", name);
-  await page.$$eval("button", (all, wanted) => all.find((each) => each.textContent === wanted).click(), name);
-}
 
 function paste(page, text) {
   return page.$eval("#yaml", (field, value) => Object.assign(field, { value }).dispatchEvent(new Event("input")), text);
@@ -89,6 +81,15 @@ for (const name of ["chromium", "firefox"]) describe(name, () => {
     assert.deepEqual({ ...replies, progress: 0 }, { ...expected, progress: 0 }); // the server may have the comparison already
     return { ...replies, memoryBytes };
   }
+
+  pageTest("the first load stays under 2 MB with gzip, and has the questions", async (page) => {
+    const bytes = [...new Set(site.served)].reduce((sum, file) => sum + gzipSync(fs.readFileSync(file)).length, 0);
+    assert.ok(bytes > 1e6 && bytes < 2e6, String(bytes));
+    assert.deepEqual((await assertNative(page, "contrast", { text: shipped("questions/acks-1-or-all.yaml") })).contrast.sides,
+      ["all-cut-off", "one-cut-off"]);
+    await press(page, "Questions…");
+    assert.equal((await texts(page, "#matches button")).length, shippedIn("questions").length);
+  });
 
   pageTest("a file is opened, edited and kept across a reload, with an error at its line", async (page) => {
     await choose(page, Buffer.from(`\ufeff${CRASH.replace("nodes", "noodles").replaceAll("\n", "\r\n")}`, "utf16le"));
@@ -146,9 +147,9 @@ for (const name of ["chromium", "firefox"]) describe(name, () => {
       await press(page, "Hunt for a harmful seed");
       await shows(page, "#study", "Seed 8 loses messages");
       await settled(page);
-      await press(page, "Share this view");
-      await shows(page, "#files code", "seed=8");
-      [[link], seen] = [await texts(page, "#files code"), await texts(page, ".fingerprint")];
+      await press(page, "Share");
+      await shows(page, "#shared code", "seed=8");
+      [[link], seen] = [await texts(page, "#shared code"), await texts(page, ".fingerprint")];
     });
     await visit(link, async (page) => {
       assert.deepEqual([await texts(page, ".fingerprint"), seen.length], [seen, 2]);

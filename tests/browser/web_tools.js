@@ -59,8 +59,18 @@ async function nativeAsk(address, task, order) {
   return Object.assign({}, ...(await response.text()).split("\n").filter(Boolean).map((line) => JSON.parse(line)));
 }
 
+const shows = (page, selector, text) => page.waitForFunction((where, wanted) =>
+  [...document.querySelectorAll(where)].some((each) => each.textContent.includes(wanted)), { polling: 50 }, selector, text);
+const settled = (page) => page.waitForFunction(() =>
+  document.querySelector(".side[aria-busy=false]") && !document.querySelector(".side[aria-busy=true]:not([hidden])"), { polling: 50 });
+
+async function press(page, name) {
+  await shows(page, "button", name);
+  await page.$$eval("button", (all, wanted) => all.find((each) => each.textContent === wanted).click(), name);
+}
+
 const shipped = (name) => fs.readFileSync(path.join(TOP, "scenarios", name), "utf8");
 const shippedIn = (folder) => fs.readdirSync(path.join(TOP, "scenarios", folder)).filter((name) => name.endsWith(".yaml"))
   .map((name) => path.join(folder, name));
 
-module.exports = { launch, nativeAsk, shipped, shippedIn, siteStart, webAsk };
+module.exports = { launch, nativeAsk, press, settled, shipped, shippedIn, shows, siteStart, webAsk };

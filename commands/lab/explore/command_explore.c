@@ -148,7 +148,7 @@ static bool option_port(const char *name, const char *text, void *member)
 
 static const char about[] =
     "Opens a web page on which you inject faults by clicking, and see the resulting losses and outages. Each click\n"
-    "edits the scenario and reruns it, with two variants side by side. Without FILE, the page starts with five\n"
+    "edits the scenario and reruns it, with two variants side by side. Without FILE, the page starts with six\n"
     "short lessons. The URL contains the scenario and seed: pass it as FILE to open the same view elsewhere.\n"
     "\n"
     "The page works offline. The server listens only on 127.0.0.1, requires the token in the URL, and runs until\n"

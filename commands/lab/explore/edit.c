@@ -22,15 +22,15 @@ static const struct injection {
     const char *targets; /* the parts of the picture that offer it */
     const char *more;    /* further keys of the fault */
 } injections[] = {
-    {"kill", "Kill", "kill", "node producer consumer zone", "{}"},
+    {"kill", "Kill", "kill", "node producer consumer zone dependency", "{}"},
     {"power-off", "Power off", "power-off", "node zone", "{}"},
-    {"pause", "Pause", "pause", "node producer consumer zone", "{}"},
+    {"pause", "Pause", "pause", "node producer consumer zone dependency", "{}"},
     {"stop", "Stop gracefully", "stop", "node producer", "{}"},
     {"isolate", "Isolate", "isolate", "node producer consumer zone", "{}"},
     {"disconnect", "Disconnect", "disconnect", "producer consumer", "{}"},
     {"stall", "Stall", "stall", "consumer", "{}"},
     {"slow-node", "Slow down", "slow-cpu", "node", "{factor: 5000}"},
-    {"slow-work", "Slow down", "slow-cpu", "consumer", "{factor: 10}"},
+    {"slow-work", "Slow down", "slow-cpu", "consumer dependency", "{factor: 10}"},
     {"cut", "Cut", "cut", "link", "{}"},
     {"slow-link", "Slow down", "degrade", "link producer", "{latency: +200ms}"},
 };

@@ -71,18 +71,19 @@ void injections_write(struct json *json);
 /* Such as queues."orders.eu".fsync. The caller frees it. */
 char *setting_path(const char *section, const char *entry, const char *key);
 
-/* ---- lessons.c: loads the tutorial scenarios ---- */
+/* ---- lessons.c: loads the tutorial scenarios and the shipped questions ---- */
 
 bool lesson_exists(const char *name);
 /* The shipped scenario, or NULL if there is no such lesson. The caller frees it. */
 struct tree_node *lesson_tree(const char *name);
-/* The same before the reader's click: without its faults, and without the texts that tell the answer. */
+/* The same before the reader's click: without its faults and its expectations. */
 char *lesson_start(const char *name);
 void lessons_write(struct json *json);
+void questions_write(struct json *json);
 
 /* ---- scenario_json.c: describes a scenario for the page ---- */
 
-/* The members `controls` and `faults`. */
+/* The members `controls`, `faults` and `more_faults`. */
 void outline_write(struct json *json, const struct scenario *scenario);
 /* NULL, or why the scenario is not run for a page. The caller frees it. */
 char *scenario_excess(const struct scenario *scenario);
@@ -149,6 +150,10 @@ void task_figure(struct page_work *work);
 void task_csv(struct page_work *work);
 void task_report(struct page_work *work);
 void figures_write(struct json *json); /* the kinds that task_figure() draws */
+
+/* ---- contrast.c: finds the two variants that differ most ---- */
+
+void task_contrast(struct page_work *work);
 
 /* ---- jobs.c: starts and ends the workers ---- */
 

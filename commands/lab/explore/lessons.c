@@ -1,6 +1,6 @@
 /* Loads the tutorial lessons of the web page of `crashq explore`. Each is a scenario in scenarios/lessons: its name
  * asks a question, the user injects its faults with a click, and its description gives the answer. Its expectations
- * test that answer. */
+ * test that answer. The page also offers the scenarios in scenarios/questions, which keep their faults. */
 #include "commands/lab/explore/internal.h"
 
 #include "analysis/text/data_files.h"
@@ -14,6 +14,7 @@ static const struct lesson {
     {"split-brain", "Split brain", "Split the network"},
     {"short-heartbeat", "Short heartbeat", "Pause n1 for a second"},
     {"slow-consumer", "Slow consumer", "Slow down worker.1"},
+    {"retry-storm", "Retry storm", "Slow down the database"},
 };
 
 bool lesson_exists(const char *name)
@@ -48,7 +49,6 @@ char *lesson_start(const char *name)
     if (whole == NULL)
         return NULL;
     struct tree_node *start = tree_copy(whole), *variant;
-    tree_remove(start, "description");
     tree_remove(start, "faults");
     for (guint i = 0; (variant = tree_entry(start, "variants", i)) != NULL; i++)
         tree_remove(variant, "expect");
@@ -62,17 +62,33 @@ void lessons_write(struct json *json)
 {
     json_open(json, "lessons", '[');
     for (size_t i = 0; i < G_N_ELEMENTS(lessons); i++) {
-        struct tree_node *tree = lesson_tree(lessons[i].name);
         g_autofree char *start = lesson_start(lessons[i].name);
         json_open(json, NULL, '{');
         json_string(json, "name", lessons[i].name);
         json_string(json, "title", lessons[i].title);
         json_string(json, "click", lessons[i].click);
-        json_string(json, "question", stored_tree_text(tree, "name"));
-        json_string(json, "answer", stored_tree_text(tree, "description"));
         json_string(json, "text", start);
+        json_close(json, '}');
+    }
+    json_close(json, ']');
+}
+
+void questions_write(struct json *json)
+{
+    g_autofree char *folder = shipped_path("scenarios/questions");
+    g_autoptr(GDir) directory = folder != NULL ? g_dir_open(folder, 0, NULL) : NULL;
+    json_open(json, "questions", '{'); /* by file name, because a directory has no order */
+    for (const char *entry; directory != NULL && (entry = g_dir_read_name(directory)) != NULL;) {
+        g_autofree char *path = g_build_filename(folder, entry, NULL), *text = NULL;
+        if (!g_str_has_suffix(entry, ".yaml") || !g_file_get_contents(path, &text, NULL, NULL))
+            continue;
+        struct tree_node *tree = yaml_map_read(text, NULL);
+        json_open(json, entry, '{');
+        json_string(json, "question", stored_tree_text(tree, "name"));
+        json_string(json, "profile", stored_tree_text(tree, "profile"));
+        json_string(json, "text", text);
         json_close(json, '}');
         tree_free(tree);
     }
-    json_close(json, ']');
+    json_close(json, '}');
 }

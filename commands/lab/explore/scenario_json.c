@@ -41,6 +41,8 @@ static const struct control_row {
     {"In a partition", NULL, "cluster.partition-handling", NULL},
     {"Balancing", "queues", "dispatch", NULL},
     {"Prefetch", "consumers", "prefetch", "1|2|10|100|1000|unlimited"},
+    {"Job timeout", "consumers", "job-timeout", "1s|2s|4s|8s|30s"},
+    {"Waiting calls", "dependencies", "max-length", "0|10|100|unlimited"},
     {"Rate", "producers", "rate", "1/s|5/s|10/s|20/s|50/s|100/s|200/s|1000/s"},
 };
 
@@ -184,6 +186,8 @@ void outline_write(struct json *json, const struct scenario *scenario)
             fault_write(json, tree_get(scenario->tree, "faults")->items->pdata[scenario->faults[i].entry],
                         &scenario->faults[i]);
     json_close(json, ']');
+    guint entries = scenario->fault_count > 0 ? scenario->faults[scenario->fault_count - 1].entry + 1 : 0;
+    json_unsigned(json, "more_faults", entries - MIN(entries, FAULTS_SHOWN));
 }
 
 /* A closed loop has no rate, so it counts with a usual one. The patience of a task ends a misjudged run. */

@@ -139,6 +139,10 @@ static void table_write(struct json *json, const struct page_block *block)
         json_close(json, '}');
     }
     json_close(json, ']');
+    if (table->diagram != NULL && table->diagram->len > 0) {
+        json_string(json, "diagram", table->diagram->str);
+        json_string(json, "narrow_diagram", table->narrow_diagram->str);
+    }
     json_close(json, '}');
 }
 
@@ -151,6 +155,7 @@ static void tables_write(struct json *json, const struct report *report)
         const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_SECTION || block->kind == BLOCK_FOLDED)
             hidden = block->detail || block->page_only;
+        hidden &= !block_is_scorecard(block); /* it follows the section of a description */
         if (block->kind == BLOCK_TABLE && !hidden && !block->detail && !block->page_only &&
             page_table_rows(&block->table) > 1)
             table_write(json, block);
@@ -200,6 +205,7 @@ static void scenario_send(const struct page_work *work)
     struct json json = line_begin("scenario");
     json_string(&json, "text", work->text);
     json_string(&json, "name", base->name);
+    json_string(&json, "description", base->description);
     json_string(&json, "seed", seed);
     g_autofree char *check = tree_get(base->tree, "check") != NULL ? side_command(work, "check", work->sides[0]) : NULL;
     json_string(&json, "check", check);
@@ -236,6 +242,7 @@ static void scorecard_write(struct json *json, struct json_object *result, bool 
         bool bounded = field_member(field(result, "bounded"), path) != NULL;
         g_autofree char *words = score_cell(&card, id), *definition = measure_definition(path);
         json_open(json, NULL, '{');
+        json_string(json, "key", row->key);
         json_string(json, "label", row->name);
         json_string(json, "help", definition);
         json_string(json, "words", words);
@@ -250,21 +257,6 @@ static void scorecard_write(struct json *json, struct json_object *result, bool 
     json_close(json, ']');
 }
 
-/* The page has neither a picture nor a table of dependencies. */
-static void dependencies_note(struct report *report, struct json_object *result)
-{
-    struct json_object *one;
-    for (guint i = 0; (one = field_item(result, "breakdown.dependencies", i)) != NULL; i++) {
-        g_autofree char *used = rounded_words(MEASURE_SHARE, field_number(one, "utilisation.value"));
-        g_autofree char *busy =
-            field(one, "utilisation") != NULL ? g_strconcat(", at ", used, " utilisation", NULL) : g_strdup("");
-        report_labelled(report, BLOCK_ANSWER, "note",
-                        "Dependency %s is not in the picture. It had %.0f calls%s; %.0f failed and %.0f were wasted.",
-                        field_text(one, "name"), field_number(one, "calls.value"), busy,
-                        field_number(one, "failed_calls.value"), field_number(one, "wasted_calls.value"));
-    }
-}
-
 static bool answer_send(const char *directory, bool compared)
 {
     int status = EXIT_HELD;
@@ -273,7 +265,6 @@ static bool answer_send(const char *directory, bool compared)
         return false;
     g_autoptr(json_object) result = stored_json_tree(directory, &status);
     struct json json = line_begin("answer");
-    dependencies_note(report, result);
     conclusion_write(&json, report);
     json_string(&json, "fingerprint", field_text(result, "fingerprint"));
     scorecard_write(&json, result, compared);
@@ -288,11 +279,19 @@ static void animation_send(const char *directory)
     if (report == NULL)
         return;
     struct json json = line_begin("picture");
+    g_autoptr(GPtrArray) omissions = g_ptr_array_new();
+    bool follows_film = false;
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_POSTER || block->kind == BLOCK_ANIMATION)
             json_string(&json, block->kind == BLOCK_ANIMATION ? "film" : "why", block->text);
+        follows_film = block->kind == BLOCK_ANIMATION || (follows_film && block->kind == BLOCK_NOTE);
+        if (follows_film && block->kind == BLOCK_NOTE)
+            g_ptr_array_add(omissions, block->text);
     }
+    if (omissions->len > 0) /* the last note describes the method */
+        g_ptr_array_remove_index(omissions, omissions->len - 1);
+    json_texts(&json, "omissions", omissions);
     line_send(&json);
     report_free(report);
 }
@@ -313,7 +312,7 @@ void task_story(struct page_work *work)
     if (!sides_fit(work, side))
         return;
     struct trace_source source = {.shape = shape_new(side, SHAPE_RUN), .seed = side->seed};
-    struct subject subject = {.report = report_new()};
+    struct subject subject = {.report = report_new(), .wishes.figures = true};
     struct message message;
     g_autofree char *seed = g_strdup_printf("{\"seed\": %" G_GUINT64_FORMAT "}", side->seed), *problem = NULL;
     subject.result = stored_json_parse(seed, &problem);

@@ -36,6 +36,8 @@ static const struct {
     {"explore/session.js", SCRIPT},
     {"explore/stage.js", SCRIPT},
     {"explore/faults.js", SCRIPT},
+    {"explore/measures.js", SCRIPT},
+    {"explore/questions.js", SCRIPT},
     {"explore/settings.js", SCRIPT},
     {"explore/studies.js", SCRIPT},
     {"report/report.css", STYLE},

@@ -13,6 +13,7 @@
 #include "models/base/host_system.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/text_file.h"
+#include "sim/scenario/version.h"
 
 enum { QUICK_S = 30, SLOW_S = 900 };
 
@@ -194,8 +195,10 @@ static void task_open(struct page_work *work)
     struct json json = line_begin("opened");
     json_string(&json, "file", text != NULL ? work->name : NULL);
     json_string(&json, "text", text);
+    json_string(&json, "version", CRASHQ_VERSION);
     injections_write(&json);
     lessons_write(&json);
+    questions_write(&json);
     figures_write(&json);
     line_send(&json);
 }
@@ -269,6 +272,7 @@ static const struct page_task tasks[] = {
     {"hunt", task_hunt, true, SLOW_S},          {"figure", task_figure, true, SLOW_S},
     {"report", task_report, true, SLOW_S},      {"save", task_save, true, QUICK_S},
     {"download", task_download, true, QUICK_S}, {"csv", task_csv, true, SLOW_S},
+    {"contrast", task_contrast, true, QUICK_S},
 };
 
 const struct page_task *task_find(const char *name)
