@@ -41,7 +41,9 @@ export function aimable(view, film) {
     const role = part.querySelector(".role");
     if (!part.querySelector(".name")?.textContent?.includes("…")) part.querySelector("title")?.remove();
     role?.before(" ");
-    part.setAttribute("aria-label", `Inject a fault into ${aimOf(film, part).title} ${role?.textContent ?? ""}`.trim());
+    const { kind, title } = aimOf(film, part);
+    const words = part.matches(".station") ? [kind, part.textContent] : [title, role?.textContent];
+    part.setAttribute("aria-label", `Inject a fault into ${words.join(" ")}`.trim());
   }
   return view;
 }

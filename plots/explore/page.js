@@ -72,6 +72,7 @@ function guideFill() {
   element("check").textContent = "This page shows one simulated run, and cannot run the model checker. " +
     `To check every order of events, download the scenario, and run: ${session.scenario?.check}`;
   element("guide").classList.toggle("answered", Boolean(answered));
+  element("steps").hidden = !session.scenario;
   const first = { class: "primary", "data-focus": "first" };
   refill(element("steps"), ...lesson && !struck ? [button(lesson.click, () => lessonStrike(lesson), { ...first, class: "primary call" })]
     : [button("Watch it", watch, first), button("Check 30 seeds", () => visit("seeds", compare)),

@@ -2,7 +2,7 @@
 import { html } from "../report/report.js";
 import { fragment } from "./address.js";
 import { STANDALONE, ask } from "./server.js";
-import { change, changesDone, element, on, order, session, store, work } from "./session.js";
+import { change, changesDone, element, notify, on, order, session, store, work } from "./session.js";
 import { button, conclusionViews, noteViews, refill } from "./stage.js";
 
 /** @typedef {import("./server.js").Reply} Reply */
@@ -128,7 +128,7 @@ async function save() {
 /** The URL of a local server contains its secret token, so that page offers a command instead. */
 async function share() {
   await changesDone();
-  if (!session.scenario) return;
+  if (!session.scenario) return notify("Only a scenario that loads can be shared. Correct its text first.");
   const [kind, text] = STANDALONE ? ["link", new URL(fragment(), location.href).href] : ["command", `crashq explore '${fragment()}'`];
   const copied = await navigator.clipboard?.writeText(text).then(() => true, () => false); // plain HTTP has no clipboard
   element("shared").replaceChildren(

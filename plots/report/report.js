@@ -432,7 +432,8 @@ function stationView(state, { kind, name, count = 1, scales, actors: [first, end
   const trouble = troubleOf(state, Array.from({ length: end - first }, (_, index) => first + index), count);
   const numbers = STATION_WORDS[kind].flatMap((word, which) => {
     const most = Math.max(...values.filter((_, index) => index % 2 === which));
-    return which > 0 && most === 0 ? [] : html("span", {}, html("b", { style: `min-width: ${String(most).length}ch` }, String(now[which])), ` ${word}`);
+    return which > 0 && most === 0 ? []
+      : html("span", {}, html("b", { style: `min-width: ${String(most).length}ch` }, String(now[which])), ` ${word} `);
   });
   const fill = STATION_WORDS[kind][0] === "waiting" ? percent(now[0] + now[1], Math.max(peak, 10)) : "0%";
   return html("div", { class: `station ${kind} ${trouble.kind}`, style: `--fill: ${fill}`, title: `${kind} ${name}`,

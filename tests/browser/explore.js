@@ -235,7 +235,7 @@ exploreTest("a dependency shows its line as it grows, and takes a fault", {}, as
   };
   const [[early], [late, shed]] = [await lines("400"), await lines("800")];
   assert.ok(early > 100 && late > early + 100 && shed <= 10, String([early, late, shed]));
-  await named(page, "Inject a fault into dependency db").click();
+  await page.getByRole("button", { name: "Inject a fault into dependency db" }).first().click();
   await causes(page, /kill: dependency db/, () => page.locator("#menu button").first().click());
   assert.deepEqual(await page.locator(".dependency em").allInnerTexts(), ["kill", "kill"]);
 });

@@ -46,7 +46,7 @@ function overlaps() {
   return found;
 }
 
-// Runs in the page, and returns what differs between the frames of a second of playing.
+// Runs in the page, and returns what differs between several frames of playing.
 async function motion() {
   const [places, clocks] = [new Set(), new Set()];
   for (const began = performance.now(); clocks.size < 4 || performance.now() - began < 300;) {
