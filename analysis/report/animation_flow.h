@@ -6,9 +6,9 @@
  *   consumer     processed messages        failed attempts
  *   dependency   waiting calls             running calls
  *
- * Its member in the JSON of the animation is `flow`: {times, stations}. A station is {kind, name, count, scales, actors,
- * next, values}. `actors` is the first actor and the one after the last. `next` lists stations, and `values` has both
- * numbers for each time. */
+ * Its member in the JSON of the animation is `flow`: {times, stations}. A station is {kind, name, count, scales,
+ * actors, next, values}. `actors` is the first actor and the one after the last. `next` lists stations, and `values`
+ * has both numbers for each time. */
 #ifndef CRASHQ_REPORT_ANIMATION_FLOW_H
 #define CRASHQ_REPORT_ANIMATION_FLOW_H
 

@@ -446,6 +446,7 @@ function stationView(state, { kind, name, count = 1, scales, actors: [first, end
  * @param {Flow} flow @param {State} state @param {number} peak */
 export function flowView({ times, stations }, state, peak) {
   const sample = times.filter((at) => at <= state.time).length - 1;
+  const size = stations.length <= 3 ? "short" : stations.length <= 5 ? "medium" : "long"; // a medium one fits a line if its boxes are tall
   const seen = new Set();
   /** Producers with the same queues stand together. @param {Station} station @returns {HTMLElement[]} */
   function chainOf(station) {
@@ -458,7 +459,7 @@ export function flowView({ times, stations }, state, peak) {
       ...branches.length > 1 ? [html("div", { class: "fork" }, ...branches.map((steps) => html("div", { class: "chain" }, ...steps)))]
         : branches.flat()];
   }
-  return html("div", { class: `flow${stations.length > 4 ? " long" : ""}` }, ...stations.flatMap((station) => seen.has(station) ? [] : html("div", { class: "chain" }, ...chainOf(station))));
+  return html("div", { class: `flow ${size}` }, ...stations.flatMap((station) => seen.has(station) ? [] : html("div", { class: "chain" }, ...chainOf(station))));
 }
 
 // ---- the logs ----
