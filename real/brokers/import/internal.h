@@ -245,7 +245,7 @@ struct container {
     /* Of the messages, with commas between them; NULL: unknown. One that ends with '@' or '-' goes on with the name of
      * the host, which a new container has only if the service names it. */
     const char *directories;
-    const struct tree_node *service, *declared; /* the volumes of its file, or NULL */
+    const struct tree_node *service, *file; /* `file`: the top level of its Compose file */
 };
 
 /* Notes the mounted settings that the import lacks, and messages that a new container would not have. */

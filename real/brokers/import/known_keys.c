@@ -2,7 +2,8 @@
  * it or has a note of its own for it. It is IRRELEVANT if it concerns only names, access, monitoring or machines.
  * Where a family of keys can affect storage, membership, clients or which configuration is read, list the exact keys
  * and their harmless values, so that any other member gets a note.
- * tests/real/brokers/import/test_nothing_skipped.c compares these tables with the readers. */
+ * tests/real/brokers/import/test_nothing_skipped.c compares these tables with the readers, and test_schemas.py with the
+ * schemas of RabbitMQ and Compose. */
 #include "real/brokers/import/internal.h"
 
 #define ONE_OF(names) "\\A(" names ")\\z"
@@ -32,13 +33,19 @@ const struct key_rule keys_of_rabbitmq_conf[] = {
     {IRRELEVANT("cluster_formation\\.node_cleanup\\.only_log_warning"), "^true$"},
     {ONE_OF("cluster_formation\\.node_cleanup\\.only_log_warning"),
      .reason = "an absent node is removed from the cluster for good, which is not simulated"},
+    {IRRELEVANT("cluster_formation\\.registration\\.enabled"), "^true$"},
     {IRRELEVANT("cluster_formation\\.(peer_discovery_backend|node_cleanup\\.interval|discovery_retry_(limit|interval)|"
-                "randomized_startup_delay_range\\.(min|max)|internal_lock_retries|dns\\.hostname|"
-                "k8s\\.(host|port|scheme|(token|cert|namespace)_path|service_name|address_type|hostname_suffix)|"
-                "consul\\.(host|port|scheme|acl_token|svc(_addr(_auto|_nic|_use_nodename)?|_port)?|use_longname)|"
-                "etcd\\.(host|port|scheme|endpoints\\.\\w+|username|password|key_prefix|cluster_name)|"
-                "aws\\.(region|access_key_id|secret_key|use_(autoscaling_group|private_ip)|instance_tags\\..+))")},
-    {IRRELEVANT("load_definitions|definitions\\.(local\\.path|skip_if_unchanged|hashing\\.algorithm)")},
+                "randomized_startup_delay_range\\.(min|max)|internal_lock_retries|lock_retry_(limit|timeout)|"
+                "dns\\.hostname|proxy\\..+|(consul|etcd)\\.(ssl_options.*|cluster_name|lock_(timeout|wait_time))|"
+                "(consul|etcd|k8s)\\.(host|port|scheme)|"
+                "k8s\\.((token|cert|namespace)_path|service_name|address_type|hostname_suffix|ordinal_start|"
+                "seed_node|tls\\..+)|"
+                "consul\\.(acl_token|svc(_addr(_auto|_nic|_use_nodename)?|_port|_id|_ttl|_(tags|meta).*)?|use_longname|"
+                "deregister_after|domain_suffix|include_nodes_with_warnings|lock_prefix)|"
+                "etcd\\.(endpoints.*|username|password|key_prefix|node_ttl)|"
+                "aws\\.(region|access_key_id|secret_key|use_(autoscaling_group|private_ip)|"
+                "(instance_tags|hostname_path|ec2_instance_states).*))")},
+    {IRRELEVANT("load_definitions|definitions\\.(local\\.path|skip_if_unchanged|hashing\\.algorithm|tls\\..+)")},
     {IRRELEVANT("definitions\\.import_backend"), "^local_filesystem$"},
     {"^(cluster_formation|definitions)\\.", NOT_SIMULATED},
     {IRRELEVANT("(listeners|num_acceptors|ssl_|auth_|log\\.|management|prometheus|collect_statistics|loopback_users|"
@@ -165,9 +172,10 @@ const struct key_rule keys_of_spring[] = {
 /* ---- Compose ---- */
 
 const struct key_rule keys_of_service[] = {
-    {READ("image|command|entrypoint|environment|volumes|tmpfs|configs|hostname|working_dir|scale|deploy/replicas")},
+    {READ("image|command|entrypoint|environment|volumes|tmpfs|configs|secrets|hostname|working_dir|scale|"
+          "deploy/replicas")},
     {IRRELEVANT("x-.*|container_name|domainname|ports|expose|networks?(_mode)?|(external_)?links|extra_hosts|dns.*|"
-                "depends_on|healthcheck|logging|annotations|user|group_add|secrets|cap_.*|privileged|security_opt|"
+                "depends_on|healthcheck|logging|annotations|user|group_add|cap_.*|privileged|security_opt|"
                 "read_only|init|tty|stdin_open|attach|platform|pull_policy|ulimits|cpu.*|mem.*|shm_size|"
                 "(deploy/)?labels|deploy/(resources|placement|endpoint_mode)")},
     {IRRELEVANT("restart|deploy/restart_policy/condition"), ONE_OF("always|any|unless-stopped|on-failure")},

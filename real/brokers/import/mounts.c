@@ -90,6 +90,21 @@ static bool settings_note(struct import *import, const struct mount *mount, stru
     return true;
 }
 
+/* `kind` is configs or secrets. An entry's source is only a name, for which the top level can define a file. */
+static bool files_note(struct import *import, const struct container *container, const char *kind)
+{
+    const struct tree_node *defined = map_at(container->file, kind), *entry;
+    bool configures = false;
+    for (guint i = 0; (entry = item_at(list_at(container->service, kind), i)) != NULL; i++) {
+        const char *name = text_at(entry, "source", text_at(entry, "", ""));
+        struct mount mount = {g_strdup(text_at(defined != NULL ? tree_get(defined, name) : NULL, "file", name)),
+                              directory_new(text_at(entry, "target", name)), false, NULL};
+        configures |= settings_note(import, &mount, entry->at);
+        mount_clear(&mount);
+    }
+    return configures;
+}
+
 /* ---- messages ---- */
 
 /* Of two mounts on one directory, the first one counts. */
@@ -156,17 +171,14 @@ void mounts_note(struct import *import, const struct container *container)
     for (guint i = 0; item_at(tmpfs, i) != NULL; i++)
         passing_add(mounts, text_at(item_at(tmpfs, i), "", ""));
     for (guint i = 0; (entry = item_at(list_at(service, "volumes"), i)) != NULL; i++) {
-        struct mount mount = mount_of(entry, container->declared);
+        struct mount mount = mount_of(entry, map_at(container->file, "volumes"));
         bool has_settings = settings_note(import, &mount, entry->at);
         configures |= has_settings;
         any_lasts |= mount.lasts && !has_settings;
         g_array_append_val(mounts, mount);
     }
-    for (guint i = 0; (entry = item_at(list_at(service, "configs"), i)) != NULL; i++) {
-        struct mount mount = mount_of(entry, NULL);
-        configures |= settings_note(import, &mount, entry->at);
-        mount_clear(&mount);
-    }
+    configures |= files_note(import, container, "configs");
+    configures |= files_note(import, container, "secrets");
     passing_add(mounts, image_volume(container->image));
     if (!any_lasts) {
         notes_add(import->gaps, service->at,

@@ -167,7 +167,7 @@ static const char *lavinmq_directory(const struct import *import, const char *co
 
 /* Returns whether the service is only a controller. */
 static bool node_read(struct import *import, const char *name, const struct tree_node *service,
-                      const struct tree_node *declared)
+                      const struct tree_node *file)
 {
     struct tree_node *variables = environment_new(import, service), *settings = NULL;
     g_autofree char *image = compose_interpolated(text_at(service, "image", "")), *command = command_new(service),
@@ -195,7 +195,7 @@ static bool node_read(struct import *import, const char *name, const struct tree
                               "import_definitions"))
         notes_add(import->gaps, service->at, UNREAD_COMMAND, "service", name, NULL);
     keys_note(import, keys_of_service, "field", service);
-    mounts_note(import, &(struct container){name, image, directories, service, declared});
+    mounts_note(import, &(struct container){name, image, directories, service, file});
     if (import->broker != BROKER_KAFKA)
         keys_note(import, keys_of_environment, "variable", variables);
     if (import->broker == BROKER_NATS || import->broker == BROKER_LAVINMQ)
@@ -208,8 +208,7 @@ static bool node_read(struct import *import, const char *name, const struct tree
 
 static void compose_read(struct import *import, const struct document *document)
 {
-    const struct tree_node *services = services_of(document), *name;
-    const struct tree_node *declared = map_at(document_root(document), "volumes");
+    const struct tree_node *services = services_of(document), *file = document_root(document), *name;
     gint64 nodes = 0, controllers = 0;
     tree_remove(import->deployment, "volume-users"); /* another file can be that of another machine */
     for (guint i = 0; (name = item_at(services, i)) != NULL; i += 2) {
@@ -223,10 +222,10 @@ static void compose_read(struct import *import, const struct document *document)
         } else if (broker != 0) {
             gint64 count =
                 import_number(import, service, "deploy.replicas", import_number(import, service, "scale", 1));
-            *(node_read(import, name->text, service, declared) ? &controllers : &nodes) += CLAMP(count, 0, G_MAXINT32);
+            *(node_read(import, name->text, service, file) ? &controllers : &nodes) += CLAMP(count, 0, G_MAXINT32);
         }
     }
-    if (has_any(document_root(document), "include"))
+    if (has_any(file, "include"))
         notes_add(import->gaps, services->at, "a node depends on files or options that are not read", "field",
                   "include", NULL);
     g_autofree char *count = g_strdup_printf("%" G_GINT64_FORMAT, nodes);
