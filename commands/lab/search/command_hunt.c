@@ -117,7 +117,10 @@ static void next_add(struct report *report, const struct hunt *hunt, const struc
     for (guint i = hunt->groups->len; i-- > 0;)
         if (hunt_cause_outcome(g_array_index(hunt->groups, struct group, i).cause) == OUTCOME_FAILED)
             first = &g_array_index(hunt->groups, struct group, i);
-    if (reduced == NULL && !hunt_generates(hunt)) {
+    bool has_known = false; /* as an option, the list would fill the screen */
+    for (const char **set = hunt->request->input.sets; *set != NULL; set++)
+        has_known |= g_str_has_prefix(*set, SET_KNOWN);
+    if (reduced == NULL && !hunt_generates(hunt) && !has_known) {
         struct request one = *hunt->request;
         one.seeds.runs = 1;
         g_autofree char *command = request_command_line("run", &one, files->pdata[0], first->first);
@@ -127,13 +130,16 @@ static void next_add(struct report *report, const struct hunt *hunt, const struc
     const char *repeats = group_is_of_check(first) ? "crashq check" : "crashq run";
     g_autoptr(GString) line = g_string_new(reduced != NULL ? "crashq trace" : repeats);
     g_autofree char *path = reduced != NULL ? group_directory(hunt, reduced)
-                                            : g_strdup_printf("%s/seed-%" G_GUINT64_FORMAT ".yaml", hunt->directory,
-                                                              first->first);
+                            : !hunt_generates(hunt)
+                                ? g_strconcat(hunt->directory, "/scenario.yaml", NULL)
+                                : g_strdup_printf("%s/seed-%" G_GUINT64_FORMAT ".yaml", hunt->directory, first->first);
     if (reduced != NULL && directory_has(path, REAL_REPORT_FILE)) {
         next_finding_add(report, path);
         return;
     }
     command_add(line, "", path);
+    if (reduced == NULL && !hunt_generates(hunt))
+        g_string_append_printf(line, " --seed %" G_GUINT64_FORMAT, first->first);
     if (reduced == NULL && hunt_is_real(hunt) && real_workload_command(hunt->shape->scenario) != NULL)
         command_add(line, "--workload", real_workload_command(hunt->shape->scenario));
     if (reduced != NULL && !group_is_of_check(reduced))

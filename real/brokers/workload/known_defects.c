@@ -42,6 +42,17 @@ static bool expression_matches(const char *expression, const char *text)
     return g_regex_match(regex, text, 0, NULL);
 }
 
+static bool pattern_matches(const struct tree_node *pattern, const char *const facts[FIELDS])
+{
+    for (guint i = 0; i < pattern->items->len; i += 2) {
+        uint8_t field = 0;
+        g_free(value_word(item_at(pattern, i)->text, FIELD_NAMES, &field));
+        if (!expression_matches(item_at(pattern, i + 1)->text, facts[field]))
+            return false;
+    }
+    return true;
+}
+
 /* ---- reading ---- */
 
 static char *field_problem(enum field field, const struct tree_node *value)
@@ -60,14 +71,31 @@ static char *field_problem(enum field field, const struct tree_node *value)
     return NULL;
 }
 
+/* Whether the pattern fits a message and a stream that were only written, read and restarted. Each line of a fact is
+ * an alternative. */
+static bool pattern_is_ordinary(const struct tree_node *pattern)
+{
+#define WITH_FAULT(start, fault) start " " fault "\n" start " read " fault "\n" start " " fault " read\n"
+#define HISTORIES(start)                                                                                               \
+    start "\n" start " read\n" WITH_FAULT(start, "stop") WITH_FAULT(start, "kill") WITH_FAULT(start, "power-off")
+    const char *const facts[FIELDS] = {tree_get(pattern, "symptom")->text,
+                                       "single\ncluster",
+                                       HISTORIES("published"),
+                                       HISTORIES("create") HISTORIES("create-queue"),
+                                       "it lacks that message\nthe stream has it\nat position 1,",
+                                       ""};
+    return pattern_matches(pattern, facts);
+}
+
 static void pattern_check(const struct tree_node *pattern, struct problems *problems)
 {
-    bool has_expression = false;
+    bool has_expression = false, is_valid = true;
     for (guint i = 0; pattern->kind == TREE_MAP && i < pattern->items->len; i += 2) {
         uint8_t field = 0;
         char *problem = value_word(item_at(pattern, i)->text, FIELD_NAMES, &field);
         if (problem == NULL)
             problem = field_problem(field, item_at(pattern, i + 1));
+        is_valid &= problem == NULL;
         if (problem != NULL)
             problem_take(problems, item_at(pattern, i)->at, problem);
         has_expression |= field >= FIELD_MESSAGE;
@@ -75,6 +103,10 @@ static void pattern_check(const struct tree_node *pattern, struct problems *prob
     if (!has_expression || tree_get(pattern, "symptom") == NULL)
         problem_add(problems, pattern->at,
                     "a pattern needs 'symptom', and one of 'message', 'stream', 'seen' or 'log'");
+    else if (is_valid && !problems->stored && pattern_is_ordinary(pattern))
+        problem_add(problems, pattern->at,
+                    "this pattern matches an ordinary history, such as 'published read kill', so it would hide new "
+                    "defects: add an event or a 'log' line that the defect needs");
 }
 
 void known_check(const struct tree_node *list, struct problems *problems)
@@ -118,17 +150,6 @@ struct tree_node *known_load(const char *source, struct problems *problems)
 }
 
 /* ---- matching ---- */
-
-static bool pattern_matches(const struct tree_node *pattern, const char *const facts[FIELDS])
-{
-    for (guint i = 0; i < pattern->items->len; i += 2) {
-        uint8_t field = 0;
-        g_free(value_word(item_at(pattern, i)->text, FIELD_NAMES, &field));
-        if (!expression_matches(item_at(pattern, i + 1)->text, facts[field]))
-            return false;
-    }
-    return true;
-}
 
 /* Returns the bit of the first defect that matches, or 0. */
 static uint64_t defect_find(const struct tree_node *list, const char *const facts[FIELDS])

@@ -32,6 +32,10 @@ checksum-file-missing:
   - {symptom: serves, stream: create-retry, seen: stream not found, log: Missing stream checksum file}
   - {symptom: delivered, stream: create-queue .*create-retry, log: Missing consumer checksum}
 
+# An update replaces meta.inf and then meta.sum. After a crash between the two, recovery skips the existing stream.
+checksum-file-stale:
+  - {symptom: serves, stream: '(new-limits|scale-up|scale-down) .*(kill|power-off)', seen: stream not found, log: checksums do not match}
+
 # After a scale-up, every server waits for a leader that has the rest of the first snapshot.
 scale-up-stalls:
   - {symptom: serves, servers: cluster, stream: 'scale-up .*(kill|power-off)', log: 'catchup aborted, no leader'}

@@ -97,8 +97,7 @@ static void a_known_defect_hides_no_other_error_in_the_same_read(G_GNUC_UNUSED v
 
 static void a_draft_matches_its_own_finding(G_GNUC_UNUSED void **state)
 {
-    const enum planted bugs[] = {PLANTED_UNDOES_DELETE, PLANTED_LOSES_LAST, PLANTED_STAYS_DOWN,
-                                 PLANTED_MISCOUNTS_PURGE};
+    const enum planted bugs[] = {PLANTED_UNDOES_DELETE, PLANTED_STAYS_DOWN, PLANTED_MISCOUNTS_PURGE};
     for (size_t i = 0; i < G_N_ELEMENTS(bugs); i++) {
         g_autofree struct workload_history *first = history_of((struct trial){"{}", one_delete, .planted = bugs[i]});
         assert_true(is_new(first));
@@ -153,11 +152,11 @@ static void invalid_and_catch_all_patterns_are_rejected(G_GNUC_UNUSED void **sta
     const char *const lists[] = {"[a]",
                                  "a: []",
                                  "a: [lost]",
-                                 "a,b: [{symptom: lost, message: kill}]",
+                                 "a,b: [{symptom: lost, message: trim}]",
                                  "a: [{symptom: lost, servers: single}]",
                                  "a: [{message: kill}]",
-                                 "a: [{symptom: gone, message: kill}]",
-                                 "a: [{symptom: lost, message: kill, steam: trim}]",
+                                 "a: [{symptom: gone, message: trim}]",
+                                 "a: [{symptom: lost, message: trim, steam: trim}]",
                                  "a: [{symptom: lost, message: [kill]}]",
                                  "a: [{symptom: lost, message: 'kill|'}]",
                                  "a: [{symptom: lost, message: '.+'}]",
@@ -166,6 +165,37 @@ static void invalid_and_catch_all_patterns_are_rejected(G_GNUC_UNUSED void **sta
     for (size_t i = 0; i < G_N_ELEMENTS(lists); i++)
         if (tree_of(lists[i], true) != NULL)
             fail_msg("accepted: %s", lists[i]);
+}
+
+static void a_pattern_that_matches_an_ordinary_history_is_rejected(G_GNUC_UNUSED void **state)
+{
+    const char *const lists[] = {"a: [{symptom: lost, message: published}]",
+                                 "a: [{symptom: lost, servers: cluster, message: '(kill|power-off)$'}]",
+                                 "a: [{symptom: lost, message: 'corrupt|read'}]",
+                                 "a: [{symptom: returned, stream: ^create}]",
+                                 "a: [{symptom: lost, message: stop, seen: ^at position}]"};
+    for (size_t i = 0; i < G_N_ELEMENTS(lists); i++)
+        if (tree_of(lists[i], true) != NULL)
+            fail_msg("accepted: %s", lists[i]);
+    g_autofree struct workload_history *loss =
+        history_of((struct trial){"{}", one_delete, .planted = PLANTED_LOSES_LAST});
+    assert_true(is_new(loss));
+    assert_null(tree_of(loss->label.draft, true));
+    struct tree_node *narrow = tree_of("a: [{symptom: lost, message: published, log: bad index}]", true);
+    assert_non_null(narrow);
+    tree_free(narrow);
+}
+
+static void a_stored_result_keeps_its_ordinary_pattern(G_GNUC_UNUSED void **state)
+{
+    struct tree_node *list = tree_of("a: [{symptom: lost, message: published}]", false);
+    struct problems problems;
+    problems_init(&problems, "");
+    problems.stored = true;
+    known_check(list, &problems);
+    assert_false(problems_any(&problems));
+    problems_clear(&problems);
+    tree_free(list);
 }
 
 int main(void)
@@ -180,6 +210,8 @@ int main(void)
         cmocka_unit_test(the_shipped_list_hides_no_planted_bug),
         cmocka_unit_test(a_log_pattern_sees_only_the_lines_about_the_stream),
         cmocka_unit_test(invalid_and_catch_all_patterns_are_rejected),
+        cmocka_unit_test(a_pattern_that_matches_an_ordinary_history_is_rejected),
+        cmocka_unit_test(a_stored_result_keeps_its_ordinary_pattern),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
