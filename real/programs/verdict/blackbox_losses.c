@@ -37,6 +37,19 @@ static bool message_has_arrived(const struct blackbox *blackbox, const struct tr
     return sent && blackbox->habit == WITHOUT_ANSWER;
 }
 
+/* A sender that waits for answers writes `want` a round trip after its message has left. */
+static int64_t message_sent_ns(const struct blackbox *blackbox, const struct tracked_job *tracked)
+{
+    for (guint at = tracked->line; at-- > 0;) {
+        const struct blackbox_event *seen = blackbox_event_at(blackbox, at);
+        if (seen->time_ns < tracked->job.wanted_ns - ADJACENT_NS)
+            break;
+        if (seen->kind == SEEN_SENT && seen->process == tracked->sender)
+            return seen->time_ns;
+    }
+    return tracked->job.wanted_ns;
+}
+
 /* The faults that can have met a job. */
 struct exposure {
     bool of_nodes;
@@ -120,7 +133,7 @@ static struct blame blame_find(const struct blackbox *blackbox, const struct tra
     if (!met.nodes_serve)
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_NOT_STORED, 0};
     uint32_t receiver = receiver_find(blackbox, met.hit);
-    bool was_away = tracked->job.wanted_ns > met.began_ns && !next_was_kept;
+    bool was_away = message_sent_ns(blackbox, tracked) > met.began_ns && !next_was_kept;
     if (blackbox->habit == WITHOUT_ANSWER &&
         (was_away || !is_safe)) /* a broker need not keep what it does not answer */
         return (struct blame){SYMPTOM_TRANSIENT, CAUSE_AWAY_OR_UNANSWERED, 0};

@@ -22,6 +22,9 @@ struct standing {
     uint64_t nodes;               /* ... their targets */
     int64_t dialled_ns, pause_ns; /* ... the last one, and the longest time between two */
     int64_t back_ns;
+    int64_t hit_ns;    /* the last loss of a connection that it had dialled before the faults were over; 0: none */
+    uint32_t relapses; /* connections that it dialled after the faults, on which the broker responded, and that ended */
+    int64_t relapse_ns; /* ... the last end */
 };
 
 struct rhythm {
@@ -57,6 +60,8 @@ static struct standing standing_of(const struct blackbox *blackbox, uint32_t pro
         if (call->process != process || !call->lost || call->received_ns == 0)
             continue;
         first_lost_ns = MIN(first_lost_ns, call->ended_ns);
+        if (call->dialled_ns <= blackbox->disturbed_ns)
+            standing.hit_ns = MAX(standing.hit_ns, call->ended_ns);
         standing.lost = standing.lost == NULL || call->ended_ns >= standing.lost->ended_ns ? call : standing.lost;
     }
     standing.was_back = standing.lost != NULL && standing.lost->dialled_ns >= first_lost_ns;
@@ -68,6 +73,10 @@ static struct standing standing_of(const struct blackbox *blackbox, uint32_t pro
         bool is_deaf = is_open && call_is_forgotten(blackbox, call);
         bool works = call->received_ns != 0 && !call->lost;
         standing.is_deaf |= is_deaf;
+        if (call->dialled_ns > blackbox->disturbed_ns && call->received_ns != 0 && call->ended_ns != NS_NEVER) {
+            standing.relapses++;
+            standing.relapse_ns = MAX(standing.relapse_ns, call->ended_ns);
+        }
         standing.is_connected |= (is_open && !is_deaf) || (works && call->received_ns > blackbox->disturbed_ns);
         if (works && standing.lost != NULL && call->dialled_ns >= first_lost_ns) {
             standing.is_back = true;
@@ -119,6 +128,8 @@ static void halt_add(const struct blackbox *blackbox, uint32_t process, bool con
     if (record->ended_ns != NS_NEVER) {
         halt.cause = record->status == 0 && !record->dismissed ? CAUSE_QUITS : CAUSE_UNKNOWN;
         halt.detail = standing.dials > 0 ? dials_words(blackbox, &standing) : NULL;
+    } else if (standing.relapses >= STEADY_COUNT && standing.relapse_ns > lately_ns && !standing.is_deaf) {
+        halt.cause = CAUSE_RECONNECT_LOOP;
     } else if (standing.is_deaf || (!standing.is_connected && standing.lost != NULL)) {
         absence_explain(blackbox, &standing, &halt);
     } else if (record->error != NULL && record->error_ns > MAX(halt.time_ns, lately_ns)) {
@@ -218,12 +229,20 @@ static bool another_sends(const struct blackbox *blackbox, uint32_t listener)
 
 /* ---- processes ---- */
 
-/* A sender may have finished just before the fault. It had not if it then sent a message without a line, or if its last
- * work is still open. Returns whether it has lines. */
-static bool wants_judge(const struct blackbox *blackbox, uint32_t process, const struct standing *standing,
-                        enum outcome_kind weight)
+/* The patience counts from the end of the faults, or from the later time at which the process has noticed a loss. */
+static enum outcome_kind stop_weight(const struct blackbox *blackbox, int64_t noticed_ns)
 {
-    struct rhythm wants = {0};
+    int64_t due_ns = MAX(blackbox->due_ns, noticed_ns + patience_ns(blackbox->verdict));
+    return due_ns <= blackbox->verdict->end->time_ns ? OUTCOME_FAILED : OUTCOME_UNTESTED;
+}
+
+/* A sender may have finished just before the fault. It had not if it then sent a message without a line, if its last
+ * work is still open, or if it still refuses work. Only an accepted job is a recovery, so neither new connections nor
+ * refusals win it more time. Returns whether it has lines. */
+static bool wants_judge(const struct blackbox *blackbox, uint32_t process, const struct standing *standing)
+{
+    enum outcome_kind weight = stop_weight(blackbox, standing->hit_ns);
+    struct rhythm wants = {0}, accepted = {0};
     bool is_open = false, was_busy = false;
     for (guint i = 0; i < blackbox->sightings->len; i++) {
         const struct blackbox_event *seen = blackbox_event_at(blackbox, i);
@@ -233,26 +252,30 @@ static bool wants_judge(const struct blackbox *blackbox, uint32_t process, const
         } else if (seen->kind == SEEN_LINE && (seen->flags == SIGN_WANT || seen->flags == SIGN_REFUSED) &&
                    seen->process == process) {
             rhythm_add(&wants, seen->time_ns);
+            if (job_at(blackbox->verdict, seen->value)->is_wanted)
+                rhythm_add(&accepted, seen->time_ns);
             is_open = blackbox->worked_ns != 0 && job_at(blackbox->verdict, seen->value)->done == 0;
             was_busy = false;
         }
+    }
+    if (wants.last_ns > MAX(accepted.last_ns, blackbox->verdict->end->time_ns - patience_ns(blackbox->verdict))) {
+        wants = accepted;
+        was_busy = true;
     }
     bool with_fault = rhythm_reaches(&wants, blackbox->struck_ns) &&
                       wants.last_ns <= blackbox->last_struck_ns + rhythm_gap_ns(&wants) + ADJACENT_NS;
     bool complains = process_record(blackbox->verdict, process)->error_ns >= wants.last_ns && !standing->is_connected;
     if (with_fault && (was_busy || is_open || complains || !standing->is_connected))
         halt_add(blackbox, process, false, was_busy || is_open || complains ? weight : OUTCOME_UNTESTED, wants.last_ns);
-    return wants.count > 0;
+    return wants.count > 0 || was_busy;
 }
 
 static void process_judge(const struct blackbox *blackbox, uint32_t process)
 {
     struct program_verdict *verdict = blackbox->verdict;
     struct standing standing = standing_of(blackbox, process);
-    int64_t due_ns = MAX(blackbox->due_ns, standing.lost != NULL ? standing.lost->ended_ns + patience_ns(verdict) : 0);
-    enum outcome_kind weight = due_ns <= verdict->end->time_ns ? OUTCOME_FAILED : OUTCOME_UNTESTED;
-    if (wants_judge(blackbox, process, &standing, weight) ||
-        (process == blackbox->worker && verdict->ledger.wanted > 0))
+    enum outcome_kind weight = stop_weight(blackbox, standing.lost != NULL ? standing.lost->ended_ns : 0);
+    if (wants_judge(blackbox, process, &standing) || (process == blackbox->worker && verdict->ledger.wanted > 0))
         return;
     bool has_jobs = verdict->ledger.wanted > 0 && verdict->ledger.done > 0; /* then only another copy can be missing */
     bool listens = process_listens(blackbox, process) || process == blackbox->worker;

@@ -13,6 +13,9 @@
 #define OUTBOX                                                                                                         \
     "Accept work only after the broker responds. Or keep it on disk until the response arrives, and send the "         \
     "rest after each start."
+#define ACCEPT_AFTER_CONFIRM "Accept work only after its confirm, or store it and send it until it is confirmed."
+#define HANDLE_RETURNS                                                                                                 \
+    "The broker confirms such a message too, so publish with 'mandatory', and declare the queue after a return."
 #define AWAY_ONE "message arrived before its consumer was back at work, and was never done"
 #define AWAY_MANY "messages arrived before their consumer was back at work, and were never done"
 #define KILLED_ONE "message was not done after a restart"
@@ -47,6 +50,12 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_DEAF] = {.mistake = "no heartbeats",
                     "It still waits on a connection that the broker has forgotten. Turn on "
                     "heartbeats, pings or a timeout for reading, and connect again when they fail." LIBRARY},
+    [CAUSE_RECONNECT_LOOP] =
+        {.mistake = "reconnect loop",
+         "It keeps reconnecting, and the broker responds, but it finishes no work. Find out why it "
+         "drops each new connection.",
+         "process has done no work since the fault",
+         "processes have done no work since the fault"},
     [CAUSE_NOT_SUBSCRIBED] = {.mistake = "resubscribe",
                               "It connects again, but does not subscribe again. Declare and subscribe "
                               "on each new connection, and not only at the start." LIBRARY},
@@ -109,6 +118,13 @@ const struct cause_row cause_rows[CAUSES] = {
     [CAUSE_SHARED_CHANNEL] = {.mistake = "shared channel",
                               "Its threads share a channel, so their frames and confirms get mixed. "
                               "Give each thread its own connection and channel."},
+    [CAUSE_UNPUBLISHED] = {.remedy = "The broker received no message for it. " ACCEPT_AFTER_CONFIRM},
+    [CAUSE_UNCONFIRMED] = {.remedy = "Its message was never confirmed. " ACCEPT_AFTER_CONFIRM},
+    [CAUSE_NEVER_ROUTED] = {.mistake = "unroutable",
+                            "Its message was unroutable, because no queue was bound to its address. " HANDLE_RETURNS},
+    [CAUSE_ROUTE_DELETED] = {.mistake = "unroutable",
+                             "Its queue or binding had been deleted, so its message was unroutable. " HANDLE_RETURNS},
+    [CAUSE_QUEUE_DELETED] = {.mistake = "queue deleted", "Its message was in a queue when that queue was deleted."},
     [CAUSE_AUTO_ACK] = {.mistake = NOT_DELIVERED_AGAIN,
                         "Turn automatic acknowledgements off, and acknowledge each message after its work.",
                         .setting = SETTING_MANUAL_ACK},

@@ -18,6 +18,7 @@ enum symptom_cause {
     CAUSE_SECOND_LOSS,
     CAUSE_GIVES_UP,
     CAUSE_DEAF,
+    CAUSE_RECONNECT_LOOP,
     /* consumers */
     CAUSE_NOT_SUBSCRIBED,
     CAUSE_CANCELLED,
@@ -40,6 +41,12 @@ enum symptom_cause {
     CAUSE_NOT_PERSISTENT,
     CAUSE_NOT_DURABLE,
     CAUSE_SHARED_CHANNEL,
+    /* accepted jobs that are in no queue */
+    CAUSE_UNPUBLISHED,
+    CAUSE_UNCONFIRMED,
+    CAUSE_NEVER_ROUTED,
+    CAUSE_ROUTE_DELETED,
+    CAUSE_QUEUE_DELETED,
     /* acknowledgements */
     CAUSE_AUTO_ACK,
     CAUSE_EARLY_ACK,

@@ -347,6 +347,21 @@ enum symptom messages_loss_cause(const struct program_verdict *verdict, const st
     return queue->quorum || (queue->durable && (flags & IS_PERSISTENT) != 0) ? SYMPTOM_BROKER : SYMPTOM_TRANSIENT;
 }
 
+enum symptom_cause messages_job_cause(const struct program_verdict *verdict, const struct message *message)
+{
+    if (message->producer != verdict->shape->guest)
+        return CAUSE_UNKNOWN;
+    const struct publish *publish = publish_at(verdict, message->sequence);
+    bool was_routed = g_hash_table_contains(verdict->follow->messages->routed, GUINT_TO_POINTER(publish->address));
+    if (publish->queue == UINT16_MAX)
+        return was_routed ? CAUSE_ROUTE_DELETED : CAUSE_NEVER_ROUTED;
+    if ((publish->flags & (IS_ASKED | IS_CONFIRMED)) == IS_ASKED)
+        return CAUSE_UNCONFIRMED;
+    if (verdict->follow->queues[publish->queue].deleted)
+        return CAUSE_QUEUE_DELETED;
+    return (publish->flags & IS_ASKED) == 0 ? CAUSE_UNCONFIRMED : CAUSE_UNKNOWN;
+}
+
 /* A queue that was declared again has a name such as "orders#7", and one of several virtual hosts "HOST:orders". */
 bool queue_may_lose(const struct scenario *scenario, uint32_t queue)
 {

@@ -219,6 +219,8 @@ void messages_begin(struct follow *follow);
 void messages_observed(struct program_verdict *verdict, const struct history_event *event);
 /* Why a message that is gone was lost; SYMPTOMS: a simulated one, which the program has not lost. */
 enum symptom messages_loss_cause(const struct program_verdict *verdict, const struct message *message);
+/* Why the job of a message that is gone was lost, if the message's own fate shows that. */
+enum symptom_cause messages_job_cause(const struct program_verdict *verdict, const struct message *message);
 void messages_loss_add(struct program_verdict *verdict, enum symptom cause, const struct message *message);
 bool queue_may_lose(const struct scenario *scenario, uint32_t queue);
 void messages_end(struct program_verdict *verdict);

@@ -356,6 +356,16 @@ static void unfinished_judge(struct program_verdict *verdict)
     }
 }
 
+/* The fate of the job's last message explains its loss, unless a worker had it. A job without a message was never
+ * published only if other messages show their ids. */
+static enum symptom_cause open_cause(const struct program_verdict *verdict, const struct work_item *work, bool matched)
+{
+    if (work->example.sequence == 0)
+        return matched ? CAUSE_UNPUBLISHED : CAUSE_UNKNOWN;
+    bool was_delivered = (fate_find(verdict->follow->book, &work->example)->flags & FATE_DELIVERED) != 0;
+    return was_delivered ? CAUSE_UNKNOWN : messages_job_cause(verdict, &work->example);
+}
+
 void work_judge(struct program_verdict *verdict)
 {
     struct work_book *book = verdict->follow->book;
@@ -397,6 +407,7 @@ void work_judge(struct program_verdict *verdict)
             continue;
         struct instance open = {.time_ns = work->job.wanted_ns, .message = work->example, .work = i};
         open.message.route = work->example.sequence != 0 ? work->example.route : UINT16_MAX;
+        open.cause = open_cause(verdict, work, matched);
         if (accounted > 0)
             accounted--;
         else

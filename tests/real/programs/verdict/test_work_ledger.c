@@ -66,6 +66,9 @@ static void a_lost_message_does_harm_only_if_its_work_is_wanted(void **state)
         assert_int_equal(books_close(&books, GUEST_EXITED), wanted ? EXIT_VIOLATED : EXIT_HELD);
         assert_int_equal(symptoms(books.play, SYMPTOM_WANTED), wanted);
         assert_int_equal(symptoms(books.play, SYMPTOM_UNANSWERED), wanted);
+        if (wanted)
+            assert_int_equal(books.play->result->program_verdict->symptoms[SYMPTOM_WANTED].first.cause,
+                             CAUSE_UNCONFIRMED);
         assert_int_equal(symptoms(books.play, SYMPTOM_PERMITTED), !wanted);
         play_free(books.play);
     }
