@@ -332,8 +332,9 @@ static bool answer_await(int copy)
 /* Ends the handshake, or sets the timer of its retransmission. */
 static void answer_take(struct tree *tree, struct connection *connection, int copy, bool lost)
 {
-    bool ended =
-        !lost && (connection->crosses ? links_open(tree, connection->host, copy, &connection->to) : answer_await(copy));
+    uint32_t part = connection->holder.process != NULL ? connection->holder.process->part : 0;
+    bool ended = !lost && (connection->crosses ? links_open(tree, connection->host, part, copy, &connection->to)
+                                               : answer_await(copy));
     int64_t wait_ns = MIN(NS_PER_S << CLAMP(connection->retries - SYN_LINEAR_TIMEOUTS, 0, 7), 120 * NS_PER_S);
     connection->answered = false;
     connection->heard_ns = tree->now_ns;

@@ -78,6 +78,24 @@ handler call_getaffinity, call_setaffinity, call_getcpu;
 
 /* Covers the files that show the processors, the memory and the load, if the tracer has its own mounts. */
 void processors_show(const struct tree *tree);
+/* Replaces the text of a file in this mount namespace. */
+void file_cover(const char *path, const char *text);
+/* Mounts the /proc of the caller's PID namespace, with the same covers. False: see errno. */
+bool proc_remount(void);
+
+/* ---- containers.c ---- */
+
+/* The id in the innermost PID namespace, from the line with this key in the text of /proc/ID/status. */
+pid_t status_inner_id(const char *status, const char *key);
+/* The tracer's id for a thread that its process knows by this one. */
+pid_t thread_outer_id(const struct tree *tree, const struct process *process, pid_t inner_id);
+/* Before the thread gets `thread->signal`, which is one of a CPU fault. */
+void init_fault_follow(struct tree *tree, const struct thread *thread);
+
+/* ---- excerpts.c: call these just before the kernel performs the thread's transfer ---- */
+
+void excerpt_write(struct tree *tree, const struct thread *thread, int copy, const struct stat *status);
+void excerpt_read(struct tree *tree, const struct thread *thread, int copy);
 /* Serves read() of a regular file with the size 0, which may be one of /proc. */
 enum step empty_file_read(struct tree *tree, const struct thread *thread, int copy);
 
@@ -101,8 +119,7 @@ void waits_poll(struct tree *tree);
 /* After one of these, and without regard to signals. */
 enum wake wait_test(const struct tree *tree, const struct thread *thread);
 /* Whether a pending signal ends the wait of a parked thread. */
-enum wake wait_test_signals(const struct tree *tree, const struct thread *thread);
-uint64_t signals_discarded(const struct tree *tree, const struct thread *thread);
+enum wake wait_test_signals(const struct thread *thread);
 /* The thread has begun a wait whose end the tracer has chosen, as for a disk. */
 void dozes_end(const struct tree *tree, const struct thread *thread);
 /* After WAKE_STOP. True: the thread will repeat its call when its process continues. */

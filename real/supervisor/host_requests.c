@@ -56,9 +56,15 @@ static long order_signal(struct tree *tree, struct thread *thread, uint32_t host
 
 static long order_part_enter(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
 {
-    (void)host;
+    (void)tree, (void)host;
     thread->founds = (uint32_t)CLAMP(values[0], 0, PROCESS_SET_PARTS_MAX);
-    tree->inits |= (uint32_t)(values[1] != 0) << thread->founds;
+    return 0;
+}
+
+static long order_parts_hold(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
+{
+    (void)thread;
+    parts_hold(tree, values[0] == NS_NEVER ? NS_NEVER : clock_due_ns(tree, host, CLOCK_MONOTONIC, values[0]));
     return 0;
 }
 
@@ -81,7 +87,7 @@ static obeyer *const obeyers[HOST_ORDERS] = {
     [HOST_COMPUTED] = order_computed,     [HOST_DISK_SET] = order_disk_set,     [HOST_DISK_SYNC] = order_disk_sync,
     [HOST_DISK_SLOW] = order_disk_slow,   [HOST_DISK_WATCH] = order_disk_watch, [HOST_SIGNAL] = order_signal,
     [HOST_WATCH] = order_watch,           [HOST_FORWARD] = order_forward,       [HOST_TELL] = order_report,
-    [HOST_PART_ENTER] = order_part_enter, [HOST_QUOTA_SET] = order_quota_set,
+    [HOST_PART_ENTER] = order_part_enter, [HOST_QUOTA_SET] = order_quota_set,   [HOST_PARTS_HOLD] = order_parts_hold,
 };
 
 enum step call_order(struct tree *tree, struct thread *thread)

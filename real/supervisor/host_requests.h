@@ -5,6 +5,7 @@
 
 #define HOST_ORDER 0x63726171 /* Linux has no such option */
 #define HOST_ORDER_VALUES 3
+#define RESET_PARTS_SHIFT 16 /* the first value of HOST_RESET has a port below this bit, and parts above it; 0: all */
 
 enum reset_side { RESET_BOTH, RESET_HOST, RESET_PEERS, RESET_PEERS_SILENTLY };
 
@@ -23,6 +24,7 @@ enum host_order {
     HOST_DISK_WATCH,
     HOST_SIGNAL,
     HOST_PART_ENTER,
+    HOST_PARTS_HOLD,
     HOST_WATCH,
     HOST_FORWARD,
     HOST_TELL,

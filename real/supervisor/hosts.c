@@ -45,9 +45,14 @@ void host_power(uint32_t host, bool on)
     host_order_give(HOST_POWER, host, on, 0, 0);
 }
 
-void host_part_enter(uint32_t part, bool is_init)
+void host_part_enter(uint32_t part)
 {
-    host_order_give(HOST_PART_ENTER, HOST_HUB, part, is_init, 0);
+    host_order_give(HOST_PART_ENTER, HOST_HUB, part, 0, 0);
+}
+
+void host_parts_hold(int64_t time_ns)
+{
+    host_order_give(HOST_PARTS_HOLD, HOST_HUB, time_ns, 0, 0);
 }
 
 struct process_set_state host_parts_signal(uint32_t host, struct process_set_signal signal)
@@ -82,6 +87,11 @@ bool host_reset(uint32_t host, uint16_t port)
     return host_order_give(HOST_RESET, host, port, RESET_BOTH, 0) > 0;
 }
 
+bool host_reset_parts(uint32_t host, uint32_t parts)
+{
+    return host_order_give(HOST_RESET, host, (int64_t)parts << RESET_PARTS_SHIFT, RESET_BOTH, 0) > 0;
+}
+
 bool host_silence(uint32_t host)
 {
     return host_order_give(HOST_RESET, host, 0, RESET_PEERS_SILENTLY, 0) > 0;
@@ -102,9 +112,9 @@ bool host_forward(uint32_t host, uint16_t port, uint32_t to, uint16_t to_port)
     return host_order_give(HOST_FORWARD, host, port, to, to_port) > 0;
 }
 
-void host_report(const void *bytes, size_t count)
+int64_t host_report(const void *bytes, size_t count)
 {
-    host_order_give(HOST_TELL, HOST_HUB, (int64_t)(uintptr_t)bytes, (int64_t)count, 0);
+    return host_order_give(HOST_TELL, HOST_HUB, (int64_t)(uintptr_t)bytes, (int64_t)count, 0);
 }
 
 void host_disk_set(uint32_t host, const struct host_disk *disk)

@@ -32,7 +32,9 @@ void host_pause(uint32_t host, bool paused);
 /* Switching off kills all processes of the host, and returns when they are dead. Switching on starts none. */
 void host_power(uint32_t host, bool on);
 /* Each later child of the calling thread is the main process of this part of a process set; 0: of none. */
-void host_part_enter(uint32_t part, bool is_init);
+void host_part_enter(uint32_t part);
+/* As supervisor_hold(), for all parts. The time is that of the hub's CLOCK_MONOTONIC. */
+void host_parts_hold(int64_t time_ns);
 /* Sends a signal to parts of the process set on this host. */
 struct process_set_state host_parts_signal(uint32_t host, struct process_set_signal signal);
 /* The wall clock is `jump_ns` ahead. From now on, both clocks and all timers count `gain_ppm` too much. A gain of 0
@@ -51,6 +53,8 @@ void host_quota_set(uint32_t host, int64_t computed_ns);
 void host_lane_set(uint32_t from, uint32_t to, int64_t loss_ppm, int64_t delay_ns);
 /* Resets the connections between a host and the others, or only those at its `port`. False: there was none. */
 bool host_reset(uint32_t host, uint16_t port);
+/* The same for the connections that these parts of a process set have opened. */
+bool host_reset_parts(uint32_t host, uint32_t parts);
 /* Resets only their ends at the host, or only the other ends. A spared end learns of it when it sends, but the
  * host answers no packet of these connections for `mute_ns`. */
 bool host_reset_side(uint32_t host, bool of_peers, int64_t mute_ns);
@@ -99,8 +103,9 @@ struct host_traffic {
 void host_watch(uint32_t host, uint32_t wakers, struct host_traffic *ret_traffic);
 /* The host reaches `to_port` of the host `to` at this port of its localhost. False: it has too many such ports. */
 bool host_forward(uint32_t host, uint16_t port, uint32_t to, uint16_t to_port);
-/* The caller of the supervisor gets these bytes as TRACER_EVENT_TOLD, in their order with all other events. */
-void host_report(const void *bytes, size_t count);
+/* The caller of the supervisor gets these bytes as TRACER_EVENT_TOLD, in their order with all other events.
+ * Returns the time of that event on the hub's CLOCK_MONOTONIC. */
+int64_t host_report(const void *bytes, size_t count);
 
 /* ---- disks: disks.h has the rules of a power loss ---- */
 

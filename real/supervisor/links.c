@@ -152,12 +152,13 @@ static void wire_add(struct tree *tree, const struct wire_end ends[2])
 }
 
 /* A server whose backlog is full drops the SYN. */
-bool links_open(struct tree *tree, uint32_t from, int copy, const union address *to)
+bool links_open(struct tree *tree, uint32_t from, uint32_t part, int copy, const union address *to)
 {
     struct links *links = tree->links;
     uint32_t host = links_host_at(to);
-    struct wire_end ends[2] = {{.lane = &links->lanes[from][host], .host = from, .address = socket_address(copy)},
-                               {.lane = &links->lanes[host][from], .host = host, .address = *to}};
+    struct wire_end ends[2] = {
+        {.lane = &links->lanes[from][host], .host = from, .part = part, .address = socket_address(copy)},
+        {.lane = &links->lanes[host][from], .host = host, .address = *to}};
     if (ends[0].lane->unpowered)
         return false;
     ends[1].socket = end_socket_new();
@@ -303,14 +304,17 @@ bool links_need(struct tree *tree)
 
 /* ---- orders ---- */
 
-/* Returns how many of their connections were established. */
-static long ends_forget(struct tree *tree, uint32_t host, uint16_t port, enum reset_side side, int64_t mute_ns)
+/* See RESET_PARTS_SHIFT for `choice`. Returns how many of their connections were established. */
+static long ends_forget(struct tree *tree, uint32_t host, int64_t choice, enum reset_side side, int64_t mute_ns)
 {
+    uint16_t port = (uint16_t)choice;
+    uint32_t parts = (uint32_t)(choice >> RESET_PARTS_SHIFT);
     long count = 0;
     for (guint i = 0; i < tree->links->wires->len; i++) {
         struct wire *wire = tree->links->wires->pdata[i];
         struct wire_end *end = &wire->ends[wire->ends[1].host == host];
-        if (end->host != host || end->socket < 0 || (port != 0 && address_port(&end->address) != port))
+        if (end->host != host || end->socket < 0 || (port != 0 && address_port(&end->address) != port) ||
+            (parts != 0 && (parts >> end->part & 1) == 0))
             continue;
         count += !end->finished && !end->peer->finished;
         end->mute_ns = tree->now_ns + mute_ns;
@@ -354,5 +358,5 @@ long order_reset(struct tree *tree, struct thread *thread, uint32_t host, const 
     if (!links_need(tree))
         return -EINVAL;
     links_advance(tree);
-    return ends_forget(tree, host, (uint16_t)values[0], (enum reset_side)values[1], values[2]);
+    return ends_forget(tree, host, values[0], (enum reset_side)values[1], values[2]);
 }

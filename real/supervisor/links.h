@@ -37,7 +37,7 @@ union address links_void(sa_family_t family);
 int64_t links_round_trip_ns(struct links *links, uint32_t from, uint32_t to);
 /* Ends the handshake of a socket that links_void() has kept waiting: the socket is then connected or refused. False:
  * the server does not answer, and the socket still waits. */
-bool links_open(struct tree *tree, uint32_t from, int copy, const union address *to);
+bool links_open(struct tree *tree, uint32_t from, uint32_t part, int copy, const union address *to);
 /* The end whose program has this socket, or NULL. */
 struct wire_end *links_find(const struct links *links, int copy);
 /* See `silenced` in struct host_traffic. */

@@ -33,6 +33,18 @@ const struct scenario_role *process_set_role(const struct scenario_program *prog
     return program != NULL ? scenario_part_role(program, part) : NULL;
 }
 
+int64_t process_set_fault_ns(const struct scenario *scenario, int64_t after_ns)
+{
+    int64_t first_ns = NS_NEVER;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        if (fault->target.program && !fault->when.given && !fault->recurring && fault->at.kind == VARIATE_CONSTANT &&
+            fault->at.a > after_ns)
+            first_ns = MIN(first_ns, fault->at.a);
+    }
+    return first_ns;
+}
+
 void process_set_init(struct process_set *process_set, char *const *command, const struct scenario_program *program,
                       struct process_set_owner owner)
 {

@@ -44,7 +44,7 @@ enum step call_getcpu(struct tree *tree, struct thread *thread)
     return call_answer(thread, written ? 0 : -EFAULT, STEP_FREE);
 }
 
-static void file_cover(const char *path, const char *text)
+void file_cover(const char *path, const char *text)
 {
     if (g_file_set_contents_full(DRAFT, text, -1, G_FILE_SET_CONTENTS_NONE, 0444, NULL))
         mount(DRAFT, path, NULL, MS_BIND, NULL);
@@ -96,6 +96,21 @@ void processors_show(const struct tree *tree)
     memory_show();
     file_cover("/sys/devices/system/cpu/online", PROCESSORS_RANGE);
     file_cover("/sys/devices/system/cpu/possible", PROCESSORS_RANGE);
+}
+
+bool proc_remount(void)
+{
+    static const char *const covered[] = {"/proc/stat", "/proc/loadavg", "/proc/cpuinfo", "/proc/meminfo"};
+    char *texts[G_N_ELEMENTS(covered)] = {NULL};
+    for (size_t i = 0; i < G_N_ELEMENTS(covered); i++)
+        g_file_get_contents(covered[i], &texts[i], NULL, NULL);
+    bool mounted = mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) == 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(covered); i++) {
+        if (mounted && texts[i] != NULL)
+            file_cover(covered[i], texts[i]);
+        g_free(texts[i]);
+    }
+    return mounted;
 }
 
 /* ---- files of /proc that no cover can replace, because each reading differs ---- */

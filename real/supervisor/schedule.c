@@ -69,11 +69,13 @@ static bool stop_serve(struct tree *tree, struct thread *thread)
         call_end(tree, thread);
     else if (signal == SIGSEGV && machine_counter_answer(thread->id, (uint64_t)(NS_PER_S + tree->now_ns)))
         tree->now_ns += COUNTER_NS;
-    else if ((signals_discarded(tree, thread) >> (signal - 1) & 1) == 0)
+    else
         thread->signal = signal;
     tracer_event_add_signal(tree, thread);
-    if (thread->signal == SIGSEGV || thread->signal == SIGBUS || thread->signal == SIGILL || thread->signal == SIGFPE)
+    if (thread->signal == SIGSEGV || thread->signal == SIGBUS || thread->signal == SIGILL || thread->signal == SIGFPE) {
         tree->now_ns += CALL_NS; /* a handler that returns to its fault must not stop the clock */
+        init_fault_follow(tree, thread);
+    }
     return thread->state == THREAD_READY;
 }
 
@@ -110,10 +112,16 @@ static bool wait_is_over(const struct tree *tree, struct thread *thread)
     return wait_test(tree, thread) == WAKE_READY;
 }
 
-/* A thread that has paused its own host (traffic.c) ends its call, but begins no other one. */
-static bool thread_may_go_on(const struct thread *thread)
+static bool thread_is_paused(const struct tree *tree, const struct thread *thread)
 {
-    return thread->state == THREAD_READY && !(thread->process->paused && thread->stop >> 16 == PTRACE_EVENT_SECCOMP);
+    return thread->process->paused || (thread->process->part != 0 && tree->now_ns >= tree->hold_ns);
+}
+
+/* A thread that is paused during its turn ends its call, but begins no other one. */
+static bool thread_may_go_on(const struct tree *tree, const struct thread *thread)
+{
+    return thread->state == THREAD_READY &&
+           !(thread_is_paused(tree, thread) && thread->stop >> 16 == PTRACE_EVENT_SECCOMP);
 }
 
 static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
@@ -123,7 +131,7 @@ static void turn_take(struct tree *tree, struct thread *thread, enum wake wake)
     tree->changes++;
     if (thread->state == THREAD_PARKED)
         thread_release(tree, thread, wake);
-    while (thread_may_go_on(thread) && tree->now_ns < until_ns && tree->now_ns >= tree->effort.resume_ns) {
+    while (thread_may_go_on(tree, thread) && tree->now_ns < until_ns && tree->now_ns >= tree->effort.resume_ns) {
         bool goes_on = stop_serve(tree, thread);
         tree->signalled |= thread->signalled && thread->state == THREAD_PARKED;
         if (wait_is_over(tree, thread))
@@ -141,7 +149,7 @@ static bool signal_deliver(struct tree *tree)
         struct thread *thread = tree->threads->pdata[i];
         thread->signalled = thread->state == THREAD_READY; /* its call may park it before it sees the signal */
         enum wake wake =
-            thread->state == THREAD_PARKED && !thread->process->paused ? wait_test_signals(tree, thread) : WAKE_NOT;
+            thread->state == THREAD_PARKED && !thread_is_paused(tree, thread) ? wait_test_signals(thread) : WAKE_NOT;
         if (wake == WAKE_NOT)
             continue;
         turn_take(tree, thread, wake);
@@ -161,7 +169,7 @@ static bool turn_give(struct tree *tree)
     waits_poll(tree);
     for (guint i = 0, candidates = 0; i < tree->threads->len; i++) {
         struct thread *thread = tree->threads->pdata[i];
-        if (thread->process->paused)
+        if (thread_is_paused(tree, thread))
             continue;
         if (thread->state == THREAD_ASLEEP && thread->wait.until_ns <= tree->now_ns)
             thread_interrupt(tree, thread);
@@ -201,7 +209,7 @@ static bool round_run(struct tree *tree)
     report->paced |= tree->foreign;
     for (guint i = 0; i < tree->threads->len; i++) {
         struct thread *thread = tree->threads->pdata[i];
-        if (thread->process->paused)
+        if (thread_is_paused(tree, thread))
             continue;
         if (!tree->options->alone)
             report->unwatched |=

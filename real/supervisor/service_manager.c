@@ -32,6 +32,11 @@ bool manager_runs_as_init(const struct scenario_role *role)
     return manager_of(role) == MANAGER_KUBERNETES && role->signals_main;
 }
 
+char *manager_host_name(const struct scenario_role *role, uint32_t part)
+{
+    return role->copies > 1 ? g_strdup_printf("%.40s-%u", role->name, part) : NULL;
+}
+
 char **manager_environment(const struct scenario_role *role, char **environment)
 {
     char **copy = g_strdupv(environment);

@@ -22,6 +22,7 @@ struct supervisor {
     int socket, poller;
     struct tracer_report report;
     bool told[LIMITS];
+    int64_t hold_ns;
     bool rests;      /* the last wait was a jump, and the tracer has had no order since */
     cpu_set_t cores; /* of the caller before the run; empty: unknown */
 };
@@ -56,6 +57,7 @@ static void order_give(struct supervisor *supervisor, struct order order)
 {
     struct tracer_report *report = &supervisor->report;
     order.now_ns = report->state.now_ns;
+    order.hold_ns = supervisor->hold_ns;
     supervisor->rests = false;
     if (TEMP_FAILURE_RETRY(send(supervisor->socket, &order, sizeof order, MSG_NOSIGNAL)) < 0 ||
         TEMP_FAILURE_RETRY(recv(supervisor->socket, report, sizeof *report, 0)) <= 0 ||
@@ -100,8 +102,12 @@ struct supervisor *supervisor_new(const struct supervisor_options *options)
         return NULL;
     }
     struct supervisor *supervisor = g_new(struct supervisor, 1);
-    *supervisor = (struct supervisor){
-        .options = *options, .tracer = tracer, .socket = sockets[0], .poller = poller, .cores = cores};
+    *supervisor = (struct supervisor){.options = *options,
+                                      .tracer = tracer,
+                                      .socket = sockets[0],
+                                      .poller = poller,
+                                      .hold_ns = NS_NEVER,
+                                      .cores = cores};
     return supervisor;
 }
 
@@ -142,6 +148,14 @@ void supervisor_peer(struct supervisor *supervisor, int socket, enum tcp_peer pe
     if (getpeername(socket, (struct sockaddr *)&address, &(socklen_t){sizeof address}) == 0)
         order_give(supervisor,
                    (struct order){.kind = ORDER_PEER, .value = (int)peer, .port = ntohs(address.sin6_port)});
+}
+
+void supervisor_hold(struct supervisor *supervisor, int64_t time_ns)
+{
+    struct tracer_report *report = &supervisor->report;
+    if (supervisor->hold_ns <= report->state.now_ns) /* the report leaves out the threads that were held */
+        report->due_ns = report->state.now_ns;
+    supervisor->hold_ns = time_ns;
 }
 
 /* Only the time of this sleep counts, so the costs of tracing cause no timeout. */

@@ -31,6 +31,7 @@ struct supervisor_options {
     void (*limited)(void *context, const char *reason); /* once for each kind of limit */
     tracer_event_listener *heard;                       /* or NULL */
     void *context;
+    const char *ledger; /* the path of the program's ledger file; NULL: `heard` gets no excerpts */
     /* The caller serves no socket, so the clock jumps without its turns, and its main context is not dispatched. */
     bool alone;
     int64_t patience_ns; /* of processor time for a program that makes no pause, until that is a limit; 0: 20 s */
@@ -76,6 +77,10 @@ int supervisor_start_part(struct supervisor *supervisor, uint32_t part);
 void supervisor_signal(struct supervisor *supervisor, struct process_set_signal signal);
 /* `socket` is the caller's end of a TCP connection. Keepalive and TCP_USER_TIMEOUT of the other end follow `peer`. */
 void supervisor_peer(struct supervisor *supervisor, int socket, enum tcp_peer peer);
+
+/* From this time on, the program begins no system call until a later time is set. So a fault can hit between two calls
+ * that are a microsecond apart. */
+void supervisor_hold(struct supervisor *supervisor, int64_t time_ns);
 
 /* Gives the program a turn, and dispatches the main context. Returns at `until_ns` or before it. The clock can pass
  * that time by a fraction of a millisecond. */

@@ -26,7 +26,7 @@ struct wire_end {
     struct wire *wire;
     struct wire_end *peer;
     struct lane *lane; /* to the peer */
-    uint32_t host;
+    uint32_t host, part;   /* `part`: of the process that has dialled, or 0 */
     union address address; /* of the program's socket */
     int socket;            /* the tracer's; -1: the host has forgotten the connection */
     int64_t mute_ns;       /* ... and answers no packet with a reset before this time */

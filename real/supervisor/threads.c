@@ -162,6 +162,8 @@ static bool report_collect(struct tree *tree, pid_t from)
         return true;
     }
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    if (thread != NULL && thread->process->fatal_signal != 0)
+        code = 128 + thread->process->fatal_signal;
     if (thread != NULL && id == thread->process->id)
         tracer_event_add(tree, thread, (struct tracer_event){.kind = TRACER_EVENT_ENDED, .value = (uint32_t)code},
                          NULL);
@@ -341,6 +343,13 @@ void parts_signal(struct tree *tree, uint32_t host, struct process_set_signal si
         tree->killed = true;
     }
     threads_settle(tree);
+}
+
+/* A signal can have come during the last hold. */
+void parts_hold(struct tree *tree, int64_t time_ns)
+{
+    tree->signalled |= tree->hold_ns <= tree->now_ns;
+    tree->hold_ns = time_ns;
 }
 
 struct process_set_state parts_state(const struct tree *tree)

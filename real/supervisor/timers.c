@@ -290,6 +290,8 @@ static void timer_created(struct tree *tree, struct thread *thread, long result)
     timer->clock = (clockid_t)argument[0];
     if (argument[1] != 0)
         memory_read(thread->id, argument[1], &timer->event, sizeof timer->event);
+    if (timer->event.sigev_notify == SIGEV_THREAD_ID)
+        timer->event._sigev_un._tid = thread_outer_id(tree, thread->process, timer->event._sigev_un._tid);
 }
 
 enum step call_timer_create(struct tree *tree, struct thread *thread)

@@ -174,17 +174,17 @@ static G_NORETURN void command_become(const struct tree *tree, const struct heri
                                       int *ret_error)
 {
     char byte, **words = process_set_words(tree->options->command, part);
-    char **environment =
-        manager_environment(process_set_role(tree->options->program, part), tree->options->environment);
-    manager_signals_prepare(process_set_role(tree->options->program, part));
+    const struct scenario_role *role = process_set_role(tree->options->program, part);
+    char **environment = manager_environment(role, tree->options->environment);
+    manager_signals_prepare(role);
     setsid();
     sigprocmask(SIG_SETMASK, &heritage->blocked, NULL);
     setrlimit(RLIMIT_NOFILE, &heritage->files);
     dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
     dup2(heritage->outputs[0], STDOUT_FILENO);
     dup2(heritage->outputs[1], STDERR_FILENO);
-    if (read(gate, &byte, sizeof byte) > 0 && (!tree->options->alone || disk_calls_trap()) &&
-        self_confine(tree->options->alone) == NULL)
+    if (read(gate, &byte, sizeof byte) > 0 && container_enter(role, part) &&
+        (!tree->options->alone || disk_calls_trap()) && self_confine(tree->options->alone) == NULL)
         execvpe(words[0], words, environment);
     *ret_error = errno;
     syscall(SYS_exit_group, 127);
@@ -199,18 +199,19 @@ static int command_start(struct tree *tree, const struct heritage *heritage, uin
     int gate[2], *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, gate) != 0)
         return errno;
-    pid_t id = fork();
+    const struct scenario_role *role = process_set_role(tree->options->program, part);
+    pid_t id = container_begin(role) ? fork() : -1;
     if (id == 0) {
         close(gate[0]);
         command_become(tree, heritage, part, gate[1], shared);
     }
     int error = id < 0 || ptrace(PTRACE_SEIZE, id, NULL, (long)TRACING) != 0 ? errno : 0;
+    container_end(role);
     close(gate[1]);
     char byte = 0;
     if (error == 0 && write(gate[0], &byte, sizeof byte) > 0 && read(gate[0], &byte, sizeof byte) <= 0) {
         tree->command = id;
         tree->report.state.exited = false;
-        tree->inits |= (uint32_t)manager_runs_as_init(process_set_role(tree->options->program, part)) << part;
         tree->frozen &= ~(1U << part);
         processes_pause(tree, HOST_ANY, false);
         struct thread *thread = thread_add(tree, id);
@@ -228,6 +229,8 @@ static void order_obey(struct tree *tree, const struct heritage *heritage, const
 {
     tree->report.due_ns = tree->now_ns = order->now_ns;
     tree->changes++;
+    if (!tree->options->alone)
+        parts_hold(tree, order->hold_ns);
     if (order->kind == ORDER_START)
         tree->report.error = command_start(tree, heritage, (uint32_t)order->value);
     else if (order->kind == ORDER_SIGNAL)
@@ -271,6 +274,7 @@ void tracer_run(const struct supervisor_options *options, int socket, int poller
     struct tree tree = {.options = options,
                         .socket = socket,
                         .poller = poller,
+                        .hold_ns = NS_NEVER,
                         .real_date_ns = options->prepared_ns != 0 ? options->prepared_ns : supervisor_file_date_ns(),
                         .file_dates = g_hash_table_new(g_int64_hash, g_int64_equal),
                         .threads = g_ptr_array_new(),

@@ -19,7 +19,7 @@ struct order {
     struct process_set_signal signal;
     int value;     /* the part to start, or an enum tcp_peer */
     uint16_t port; /* of the program's end of a connection */
-    int64_t now_ns, until_ns;
+    int64_t now_ns, until_ns, hold_ns;
 };
 
 struct tracer_report {

@@ -16,6 +16,10 @@ enum tracer_event_kind {
     TRACER_EVENT_ENDED,     /* value: its status, or 128 + the number of a signal */
     TRACER_EVENT_TRAFFIC,   /* bytes: a struct traffic_event (hosts.h) */
     TRACER_EVENT_TOLD,      /* bytes: those of host_report() */
+    /* Excerpts, if the options name a ledger. bytes: the first ones of a call that begins now; value: its descriptor */
+    TRACER_EVENT_SENT, /* to a TCP socket */
+    TRACER_EVENT_READ,
+    TRACER_EVENT_LOGGED, /* to the ledger file */
 };
 
 struct tracer_event {

@@ -153,11 +153,10 @@ long order_forward(struct tree *tree, struct thread *thread, uint32_t host, cons
 
 long order_report(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
 {
-    (void)host;
     char bytes[HOST_TOLD_BYTES_MAX];
     size_t count = (size_t)values[1];
     if (count > sizeof bytes || !memory_read(thread->id, (uint64_t)values[0], bytes, count))
         return -EINVAL;
     tracer_event_add(tree, thread, (struct tracer_event){.kind = TRACER_EVENT_TOLD, .bytes = (uint32_t)count}, bytes);
-    return 0;
+    return clock_read_ns(tree, host, CLOCK_MONOTONIC);
 }

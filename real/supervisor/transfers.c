@@ -57,18 +57,21 @@ static void read_release(struct tree *tree, struct thread *thread, enum wake wak
     int error = wake == WAKE_EXPIRED ? EAGAIN : connection_use(tree, thread, thread->wait.files[0].fd, false);
     if (error != 0)
         machine_call_answer(thread->id, -error);
+    else if (wake == WAKE_READY)
+        excerpt_read(tree, thread, thread->wait.files[0].fd);
 }
 
 /* Returns whether a transfer with this file needs no second stop: it cannot sleep, and waits for no ACK. The next one
- * then needs no stop at all. The tracer forwards the standard streams, and must see each write to them. */
+ * then needs no stop at all. The tracer forwards the standard streams, and must see each write to them. It also
+ * sees each transfer of a watched host. */
 static bool transfer_shortens(const struct tree *tree, const struct thread *thread, int copy, const struct stat *status)
 {
     if (!tree->options->alone || copy < 0 || (int)thread->call.argument[0] <= STDERR_FILENO ||
         (fcntl(copy, F_GETFL) & O_NONBLOCK) == 0)
         return false;
-    bool is_watched = tree->hosts[thread->process->host].watch != NULL; /* traffic.c counts its writes to pipes */
+    bool is_watched = tree->hosts[thread->process->host].watch != NULL;
     bool shortens = S_ISFIFO(status->st_mode) ? !is_watched : (status->st_mode & S_IFMT) == 0;
-    if (S_ISSOCK(status->st_mode) && tree->links != NULL) {
+    if (S_ISSOCK(status->st_mode) && tree->links != NULL && !is_watched) {
         union address peer = socket_peer(copy);
         shortens = links_include(&peer);
     }
@@ -91,8 +94,10 @@ static enum step read_begin(struct tree *tree, struct thread *thread, int copy, 
         return call_answer(thread, -error, STEP_WORKS);
     transfer_shortens(tree, thread, copy, status);
     if ((flags & O_NONBLOCK) != 0 || (flags & O_ACCMODE) == O_WRONLY ||
-        (receive_flags(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) != 0)
+        (receive_flags(call) & (MSG_DONTWAIT | MSG_ERRQUEUE)) != 0) {
+        excerpt_read(tree, thread, copy);
         return poll(&(struct pollfd){.fd = copy, .events = POLLIN}, 1, 0) > 0 ? STEP_WORKS : STEP_IDLES;
+    }
     deadline_set(tree, &thread->wait, copy, SO_RCVTIMEO);
     if (waits_for_all(call) || (thread->process->read_signals != 0 && (status->st_mode & S_IFMT) == 0)) {
         thread->wait.returned = timed_returned; /* poll() cannot tell when these return; the second may be a signalfd */
@@ -165,6 +170,7 @@ enum step call_write(struct tree *tree, struct thread *thread)
     struct stat status;
     int copy = descriptor_copy(thread->process, thread->call.argument[0], &status);
     tree->report.wrote = true;
+    excerpt_write(tree, thread, copy, &status);
     if (S_ISSOCK(status.st_mode)) {
         writer_note(tree, thread, copy, &status);
         int error = datagram_leaves(tree, thread) ? ECONNREFUSED : connection_use(tree, thread, copy, true);

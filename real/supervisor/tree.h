@@ -85,6 +85,7 @@ struct process {
     uint32_t part; /* of a process set; 0: none */
     bool is_main;  /* ... its first process */
     bool paused;
+    int fatal_signal;         /* for which init_fault_follow() has killed it, or 0 */
     bool traps_close;         /* it has installed the filter of unsent.c */
     pid_t writer;             /* the last thread that wrote to a socket */
     int64_t stalled_until_ns; /* one of its threads waits for a disk */
@@ -152,11 +153,12 @@ struct tree {
     int outputs[2]; /* the pipes behind standard output and standard error of the program */
     struct tracer_report report;
     GByteArray *tracer_events;
+    size_t excerpt_bytes; /* so far */
     int64_t now_ns, computed_ns;
     int64_t real_date_ns;   /* of the start, or of the caller's preparations */
     GHashTable *file_dates; /* see disk_views.c */
     pid_t command;
-    uint32_t inits;     /* the parts whose main process acts as PID 1 */
+    int64_t hold_ns;    /* see supervisor_hold() */
     uint32_t frozen;    /* the parts that stay paused */
     GPtrArray *threads; /* the oldest first */
     struct stream order, entropy;
@@ -210,6 +212,7 @@ void threads_settle(struct tree *tree);
 void processes_signal(struct tree *tree, uint32_t host, int number);
 void processes_pause(struct tree *tree, uint32_t host, bool paused);
 void parts_signal(struct tree *tree, uint32_t host, struct process_set_signal signal);
+void parts_hold(struct tree *tree, int64_t time_ns);
 struct process_set_state parts_state(const struct tree *tree);
 /* Frees the threads that are gone. */
 void threads_prune(struct tree *tree);

@@ -142,22 +142,8 @@ static bool files_have_signal(const struct thread *thread, uint64_t pending)
     return false;
 }
 
-/* Linux discards the signals for which PID 1 has no handler, except SIGKILL and CPU faults. abort() also ends it. */
-uint64_t signals_discarded(const struct tree *tree, const struct thread *thread)
-{
-    static const int numbers[] = {SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGPIPE, SIGALRM, SIGTERM};
-    if (!thread->process->is_main || (tree->inits >> thread->process->part & 1) == 0)
-        return 0;
-    char status[4096];
-    uint64_t signals = 0;
-    for (size_t i = 0; i < G_N_ELEMENTS(numbers); i++)
-        signals |= UINT64_C(1) << (numbers[i] - 1);
-    thread_file_read(thread->id, "status", status, sizeof status);
-    return signals & ~status_number(status, "\nSigCgt:", 16);
-}
-
-/* A traced thread also receives the signals that it ignores. */
-enum wake wait_test_signals(const struct tree *tree, const struct thread *thread)
+/* A traced thread also receives the signals that it ignores. For process 1, these are all without a handler. */
+enum wake wait_test_signals(const struct thread *thread)
 {
     char status[4096];
     thread_file_read(thread->id, "status", status, sizeof status);
@@ -165,7 +151,8 @@ enum wake wait_test_signals(const struct tree *tree, const struct thread *thread
     uint64_t blocked = thread->wait.masks ? thread->wait.mask : status_number(status, "\nSigBlk:", 16);
     uint64_t caught = status_number(status, "\nSigCgt:", 16);
     uint64_t delivered = pending & ~blocked & ~status_number(status, "\nSigIgn:", 16) & ~(IGNORED_BY_DEFAULT & ~caught);
-    delivered &= ~signals_discarded(tree, thread);
+    if (status_inner_id(status, "\nNStgid:") == 1)
+        delivered &= caught;
     if ((pending & thread->wait.accepted) != 0 || files_have_signal(thread, pending))
         return WAKE_READY;
     return delivered == 0 ? WAKE_NOT : (delivered & ~(STOPS_BY_DEFAULT & ~caught)) == 0 ? WAKE_STOP : WAKE_SIGNAL;
@@ -233,7 +220,7 @@ static enum step park(struct tree *tree, struct thread *thread, int64_t until_ns
     wait->timed = wait->timed == TIMED_BY_DATE ? TIMED_BY_DATE : TIMED_BY_SPAN;
     wait->release = release;
     if (wait->masks || wait->accepted != 0 || (wait->file_count > 0 && thread->process->read_signals != 0))
-        tree->signalled |= wait_test_signals(tree, thread) != WAKE_NOT;
+        tree->signalled |= wait_test_signals(thread) != WAKE_NOT;
     return STEP_PARKS;
 }
 

@@ -221,14 +221,23 @@ void wires_arrive(struct simulator *sim, const struct due *due)
     }
 }
 
-bool wires_break(struct simulator *sim, uint32_t actor, enum scenario_seen_by seen_by)
+/* 0 stands for all roles or copies, or for the only one. */
+static bool selectors_differ(uint8_t one, uint8_t other)
 {
+    return one != 0 && other != 0 && one != other;
+}
+
+bool wires_break(struct simulator *sim, uint32_t actor, const struct scenario_fault *fault)
+{
+    const struct scenario_selector *target = &fault->target;
     bool hit = false;
     for (struct wire *wire = sim->wires->wire; wire < sim->wires->wire + GUEST_WIRES; wire++) {
         if (wire->node_end == NODE_END_GONE || wire->ending || (actor != wire->node && actor != sim->shape->guest))
             continue;
+        if (selectors_differ(target->role, wire->role) || selectors_differ(target->copy, wire->copy))
+            continue;
         way_drop(sim->wires, &wire->way[TO_CLIENT]);
-        wire->seen_by = (uint8_t)(wire->node_end == NODE_END_OPEN ? seen_by : SEEN_BY_BOTH);
+        wire->seen_by = (uint8_t)(wire->node_end == NODE_END_OPEN ? fault->seen_by : SEEN_BY_BOTH);
         wire->reset_ns = sim->now_ns;
         if (wire->seen_by != SEEN_BY_BROKER)
             client_notify(sim, wire, WIRE_RESET);

@@ -25,8 +25,8 @@ void wires_input(struct simulator *sim);
 void wires_arrive(struct simulator *sim, const struct due *due); /* DUE_WIRE */
 void wires_serve(struct simulator *sim, const struct due *due);  /* DUE_APPLY of ACTION_GUEST */
 void wires_applied(struct simulator *sim, const struct action *action, const struct world_effects *effects);
-/* Resets the wires of a node, or all wires of the guest. False: there is none. */
-bool wires_break(struct simulator *sim, uint32_t actor, enum scenario_seen_by seen_by);
+/* Resets the wires of a node, or the guest's wires that the fault targets. False: there is none. */
+bool wires_break(struct simulator *sim, uint32_t actor, const struct scenario_fault *fault);
 
 /* guest_faults.c */
 /* The nodes to which the guest has a connection. *ret_latest: the node of the one that it has used last, or none. */

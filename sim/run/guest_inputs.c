@@ -158,11 +158,13 @@ static void faults_end(struct simulator *sim)
 
 /* ---- wires ---- */
 
-static void wire_open(struct simulator *sim, struct wire *wire, uint16_t node)
+static void wire_open(struct simulator *sim, struct wire *wire, uint16_t node, uint32_t owner)
 {
     if (wire->client || wire->node_end != NODE_END_GONE)
         return;
     *wire = (struct wire){.generation = wire->generation, .node = node, .node_end = NODE_END_AWAITED, .client = true};
+    wire->role = (uint8_t)owner;
+    wire->copy = (uint8_t)(owner >> 8);
     wire->used_at = sim->wires->next_at;
     if (wire >= sim->wires->wire + sim->wires->wire_count)
         sim->wires->wire_count = (uint32_t)(wire - sim->wires->wire) + 1;
@@ -238,7 +240,7 @@ void wires_input(struct simulator *sim)
     case GUEST_SIGN:
         break;
     case GUEST_OPEN:
-        wire_open(sim, &wires->wire[input->wire], input->node);
+        wire_open(sim, &wires->wire[input->wire], input->node, input->value);
         break;
     case GUEST_DECLARE:
     case GUEST_DELETE:

@@ -39,6 +39,7 @@ struct wire {
     bool ending;      /* the news of its end is on the way to the client */
     bool lost;        /* ... has arrived */
     uint8_t seen_by;  /* enum scenario_seen_by: of a reset that has hit it */
+    uint8_t role, copy; /* of its process, as in a selector: the bytes of the value of GUEST_OPEN */
     bool held, blocked;
     bool replaced;     /* it has failed, and the guest has opened another one for it */
     uint32_t used_at;  /* where its opening or its last frame stands in the inputs */

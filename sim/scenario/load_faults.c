@@ -256,9 +256,10 @@ static void others_refuse(struct loading *loading, const struct tree_node *map, 
 
 bool fault_key_applies(const struct scenario_fault *fault, const struct key *key)
 {
-    if (key->offset == offsetof(struct scenario_fault, grace_ns) ||
-        key->offset == offsetof(struct scenario_fault, seen_by))
+    if (key->offset == offsetof(struct scenario_fault, grace_ns))
         return fault->target.program;
+    if (key->offset == offsetof(struct scenario_fault, seen_by))
+        return fault->target.program && fault->target.role == 0;
     if (key->offset == offsetof(struct scenario_fault, in_flight))
         return !fault->target.program && fault->target.kind != SELECT_DEPENDENCY;
     return key->offset != offsetof(struct scenario_fault, wipe) || !selector_is_client(&fault->target);

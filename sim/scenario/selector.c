@@ -337,7 +337,8 @@ bool selector_read(struct loading *loading, const char *text, struct place at, s
     if (client && (count == 2 || count == 3))
         return client_read(loading, words, at, ret);
     if (words_name_role(words))
-        return refused(loading, at, g_strdup("only kill, stop and pause can target a role: write '" PROGRAM "'"));
+        return refused(loading, at,
+                       g_strdup("only kill, stop, pause and disconnect can target a role: write '" PROGRAM "'"));
     if (words_are(words, "dependency _"))
         return refused(loading, at, g_strdup("only kill, pause and slow-cpu can target a dependency"));
     if (words_are(words, "node of " PROGRAM) || words_are(words, "nodes of " PROGRAM)) {
@@ -595,7 +596,8 @@ static void dependency_target_read(struct loading *loading, const char *name, st
 void fault_target_read(struct loading *loading, const struct tree_node *node, struct scenario_fault *fault)
 {
     g_auto(GStrv) words = selector_words(node->kind == TREE_TEXT ? node->text : "");
-    if (words_name_role(words) && (fault->kind->targets & FAULT_PROGRAM) != 0 && fault->kind->targets != FAULT_PROGRAM)
+    bool signals = (fault->kind->targets & FAULT_PROGRAM) != 0 && fault->kind->targets != FAULT_PROGRAM;
+    if (words_name_role(words) && (signals || fault->kind->effects == FAULT_DISCONNECTS))
         program_role_read(loading, words, node->at, &fault->target);
     else if (words_are(words, "dependency _") && fault->kind->of_dependency != NULL)
         dependency_target_read(loading, words[1], node->at, fault);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "analysis/report/report.h"
+#include "analysis/text/real_support.h"
 #include "commands/cli/cli.h"
 #include "commands/lab/replay/replay.h"
 #include "commands/study/experiment/experiment.h"
@@ -9,6 +10,7 @@
 
 struct replay_options {
     GPtrArray *files;
+    char **command;
     const char **sets;
     bool json, quiet, verbose;
 };
@@ -52,16 +54,29 @@ static int replay_file(const char *file, const struct replay_options *options)
     return status;
 }
 
+static int replay_program(const char *file, const struct replay_options *options)
+{
+    struct request request = {.input.sets = options->sets,
+                              .jobs = 1,
+                              .output = {.json = options->json, .quiet = options->quiet, .verbose = options->verbose}};
+    return program_replay != NULL ? program_replay(file, options->command, &request)
+                                  : real_support_report_missing(file);
+}
+
+/* If no result stands before "--", the words after it are results, as in earlier releases. */
 static int replay_main(const void *parsed)
 {
     const struct replay_options *options = parsed;
+    bool has_command = options->command != NULL && *options->command != NULL && options->files->len > 0;
     int status = EXIT_HELD;
+    for (char **word = options->command; !has_command && word != NULL && *word != NULL; word++)
+        g_ptr_array_add(options->files, *word);
     if (options->files->len == 0) {
         cli_say(stderr, "crashq: replay needs a results directory or its repro.yaml. Try: crashq replay out/latest\n");
         status = EXIT_USAGE;
     }
     for (guint i = 0; i < options->files->len && !cli_interrupted(); i++)
-        status = exit_worst(status, replay_file(options->files->pdata[i], options));
+        status = exit_worst(status, (has_command ? replay_program : replay_file)(options->files->pdata[i], options));
     return status;
 }
 
@@ -75,11 +90,15 @@ static const char about[] =
     "A result from a real broker starts that broker again. Use --broker or --broker-dir to try the same scenario\n"
     "and seed on another broker or version; only the new run then determines the exit code.\n"
     "\n"
+    "With COMMAND, it runs your program again under the faults of a finding from 'crashq test' or 'crashq serve'.\n"
+    "Only the new run then determines the exit code.\n"
+    "\n"
     "Exits with the original run's code. If the outcome differs, it exits with 1 after a failure, and 3 otherwise.";
 
 #define OPTIONS struct replay_options
 static const struct option_row rows[] = {
-    {ARGUMENTS("RESULT...", files)},
+    {ARGUMENTS("RESULT... [-- COMMAND...]", files)},
+    {REST(command)},
     OPTIONS_BROKER(sets),
     OPTION_WORKLOAD(sets),
     {"json", NULL, "print both outcomes as JSON", FLAG(json)},

@@ -91,4 +91,10 @@ char *replay_json(const struct replay *replay);
 /* If another release had other events or another outcome, says so on standard error. */
 void replay_change_say(const struct replay *replay);
 
+/* ---- real/programs/test/row_replay.c; NULL in a build without that folder ---- */
+
+struct request;
+/* Runs the scenario of a result about a program with this command, and prints the verdict. Returns the exit status. */
+__attribute__((weak)) int program_replay(const char *path, char **command, const struct request *request);
+
 #endif

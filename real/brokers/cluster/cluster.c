@@ -398,6 +398,8 @@ bool cluster_is_in_sync(const struct cluster *cluster)
 
 bool cluster_disconnect(struct cluster *cluster, uint32_t actor, const struct scenario_fault *fault)
 {
+    if (fault->target.role != 0)
+        return host_reset_parts(actor, scenario_parts(&cluster->scenario->program, &fault->target));
     if (fault->seen_by == SEEN_BY_BROKER_ONLY)
         return host_silence(actor);
     if (fault->seen_by == SEEN_BY_BOTH)

@@ -203,13 +203,14 @@ static void run_phase(const struct run *run, enum history_phase phase, enum live
     log->stage = (int)stage;
 }
 
-static void run_load(struct run *run)
+/* The scenario's times count from `began_ns`, of live_clock_ns(); NS_NEVER: from now. */
+static void run_load(struct run *run, int64_t began_ns)
 {
     struct cluster *cluster = &run->cluster;
     struct processor_time before = machine_processor_time();
     for (uint32_t actor = 0; actor < cluster->plan->shape->actor_count; actor++)
         cluster->members[actor].wanted = true;
-    cluster->log->began_ns = live_clock_ns();
+    cluster->log->began_ns = began_ns != NS_NEVER ? began_ns : live_clock_ns();
     cluster->log->began_date_ns = g_get_real_time() * NS_PER_US;
     run_phase(run, PHASE_LOAD, STAGE_LOAD);
     cluster_tend(cluster);
@@ -374,7 +375,7 @@ static void run_stages(struct run *run)
     bool inspects_first = run->cluster.plan->broker->list_takes && !live_has_witness(run->cluster.scenario);
     run->tally = tally_new(run->cluster.plan->shape);
     run->schedule = schedule_new(&run->cluster);
-    run_load(run);
+    run_load(run, NS_NEVER);
     run_drain(run);
     if (run->cluster.plan->broker->latency_from_confirms && !log->is_virtual)
         log->machine.latency_ns = MAX(log->machine.latency_ns, machine_trip_ns(log, run->cluster.plan->shape));
@@ -405,9 +406,9 @@ static void run_program(struct run *run)
         plan.shape = live_program_shape(log->spec.file, *text);
         cluster->scenario = plan.shape->scenario;
         log->count = 0;
-        user_program_begin(cluster->beside);
+        int64_t began_ns = user_program_begin(cluster->beside);
         run->schedule = schedule_new(cluster);
-        run_load(run);
+        run_load(run, began_ns);
         int64_t end_ns = ns_later(cluster->load_ns, cluster->scenario->drain_ns);
         if (cluster->scenario->heal && !run_is_over(run))
             schedule_heal(run->schedule);

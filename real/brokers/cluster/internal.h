@@ -26,7 +26,7 @@ bool user_program_sees(uint32_t event);
 /* It lives as long as its process. */
 struct user_program *user_program_new(struct cluster *cluster);
 /* Around each scenario. */
-void user_program_begin(struct user_program *user);
+int64_t user_program_begin(struct user_program *user); /* returns the time of live_clock_ns() that it reports */
 void user_program_finish(struct user_program *user);
 /* Around the faults of each tick. The second one returns when the next tick is due, of live_clock_ns(). */
 void user_program_look(struct user_program *user);

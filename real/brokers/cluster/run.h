@@ -48,6 +48,7 @@ bool sandbox_write(struct live_log *log, const char *path, const char *text);
  * (driver.c), starts the nodes and clients (cluster.h) and applies the faults (schedule.c). All of them write one
  * history (log.h), from which the caller computes measures and verdicts (evaluate.c). */
 
+#define LIVE_LEDGER SANDBOX_HOME "/ledger"
 #define LIVE_LEDGER_VARIABLE "CRASHQ_LEDGER"
 
 /* A real program in place of the clients, in virtual time. It starts once, and lives through each scenario in turn. */

@@ -13,7 +13,6 @@
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/load.h"
 
-#define LEDGER SANDBOX_HOME "/ledger"
 #define ENDING_LOOK_NS (20 * NS_PER_MS) /* the orphans of a command are no children of the driver */
 
 static_assert(HOST_WATCH_SIGNAL == LIVE_WAKE_SIGNAL, "the driver waits for one signal");
@@ -32,6 +31,7 @@ struct user_program {
     bool disturbed;     /* a fault has begun since its last new connection */
     bool exited;        /* the command has ended by itself */
     struct process_set process_set;
+    int64_t look_ns; /* of live_clock_ns(): the last user_program_look() */
     int64_t tend_ns; /* of live_clock_ns(): when the process set is due */
     int64_t kill_ns; /* of live_clock_ns(): the end of the grace after SIGTERM */
 };
@@ -52,9 +52,10 @@ bool user_program_sees(uint32_t event)
            event == EVENT_FSYNC_STARTED;
 }
 
-static void note_report(struct live_note note)
+/* Returns its time, of live_clock_ns(). */
+static int64_t note_report(struct live_note note)
 {
-    host_report(&note, offsetof(struct live_note, text) + (note.kind == NOTE_LEDGER ? note.value : 0));
+    return host_report(&note, offsetof(struct live_note, text) + (note.kind == NOTE_LEDGER ? note.value : 0));
 }
 
 /* ---- the run spec ---- */
@@ -115,7 +116,7 @@ static char **environment_new(const struct cluster *cluster, const struct live_p
         g_auto(GStrv) parts = g_strsplit(*variable, "=", 2);
         environment = g_environ_setenv(environment, parts[0], parts[1], TRUE);
     }
-    environment = g_environ_setenv(environment, LIVE_LEDGER_VARIABLE, LEDGER, TRUE);
+    environment = g_environ_setenv(environment, LIVE_LEDGER_VARIABLE, LIVE_LEDGER, TRUE);
     environment = g_environ_setenv(environment, "TMPDIR", cluster->log->temporary, TRUE);
     return g_environ_setenv(environment, "PYTHONUNBUFFERED", "1", FALSE);
 }
@@ -133,11 +134,20 @@ static bool ports_forward(const struct cluster *cluster, uint32_t host)
 
 /* ---- its processes ---- */
 
-static void session_found(void *role)
+struct part {
+    const struct scenario_role *role;
+    uint32_t number;
+    struct live_log *log;
+};
+
+static void session_found(void *context)
 {
+    const struct part *part = context;
     program_signals_reset(NULL);
-    manager_signals_prepare(role);
+    manager_signals_prepare(part->role);
     setsid();
+    if (!container_enter(part->role, part->number))
+        sandbox_forbidden(part->log, "make a role process 1 of its own namespace");
 }
 
 /* The launcher would search the PATH of the driver. */
@@ -167,11 +177,14 @@ static int part_start(void *context, uint32_t part)
                             .directory = user->program->directory,
                             .environment = environment,
                             .prepare = session_found,
-                            .context = (void *)role};
+                            .context = &(struct part){role, part, log}};
     host_enter(user->host);
-    host_part_enter(part, manager_runs_as_init(role));
+    host_part_enter(part);
+    if (!container_begin(role))
+        sandbox_forbidden(log, "create a PID namespace for a role");
     log->unstarted = file == NULL || launch_start(&launch, (int[]){-1, -1, -1, -1}, &error) == 0;
-    host_part_enter(0, false);
+    container_end(role);
+    host_part_enter(0);
     host_enter(HOST_HUB);
     if (log->unstarted)
         live_fail(log, "cannot start %s: %s", words[0], error != NULL ? error->message : g_strerror(ENOENT));
@@ -190,7 +203,7 @@ struct user_program *user_program_new(struct cluster *cluster)
                                   .program = cluster->plan->program,
                                   .host = cluster->scenario->node_count,
                                   .environment = environment_new(cluster, cluster->plan->program),
-                                  .ledger = open(LEDGER, O_RDONLY | O_CREAT | O_CLOEXEC, 0666),
+                                  .ledger = open(LIVE_LEDGER, O_RDONLY | O_CREAT | O_CLOEXEC, 0666),
                                   .happenings = g_array_new(FALSE, FALSE, sizeof(struct happening)),
                                   .lines = g_hash_table_new_full(NULL, NULL, NULL, g_free),
                                   .kill_ns = NS_NEVER};
@@ -303,7 +316,8 @@ void user_program_look(struct user_program *user)
         note_report((struct live_note){.kind = NOTE_KILLED});
         process_set_inject(&user->process_set, user->process_set.struck, SIGKILL);
     }
-    user->tend_ns = process_set_tend(&user->process_set, live_clock_ns());
+    user->look_ns = live_clock_ns();
+    user->tend_ns = process_set_tend(&user->process_set, user->look_ns);
     user->kill_ns = user->process_set.is_gone || live_clock_ns() >= user->kill_ns ? NS_NEVER : user->kill_ns;
     member->pid = user->process_set.is_gone ? 0 : member->pid;
     member->ended_ns = member->ended_ns != 0 ? live_clock_ns() : 0; /* its grace replaces the patience with a node */
@@ -312,13 +326,17 @@ void user_program_look(struct user_program *user)
     user->exited = user->process_set.has_ended;
 }
 
+/* The schedule has advanced since the last look, so the faults up to that time have begun. */
 int64_t user_program_release(struct user_program *user)
 {
+    int64_t began_ns = user->cluster->log->began_ns;
+    int64_t hold_ns = ns_later(began_ns, process_set_fault_ns(user->cluster->scenario, user->look_ns - began_ns));
     bool is_ending = user->process_set.struck != 0 && user->cluster->members[user->host].pid != 0;
     if (user->held)
         host_pause(user->host, false);
     user->held = false;
-    return user->exited ? 0 : MIN(user->tend_ns, is_ending ? live_clock_ns() + ENDING_LOOK_NS : NS_NEVER);
+    host_parts_hold(hold_ns);
+    return user->exited ? 0 : MIN(MIN(user->tend_ns, hold_ns), is_ending ? live_clock_ns() + ENDING_LOOK_NS : NS_NEVER);
 }
 
 /* ---- targets of faults ---- */
@@ -371,12 +389,12 @@ void user_program_serves_notify(uint32_t node)
     note_report((struct live_note){.kind = NOTE_SERVES, .actor = node});
 }
 
-void user_program_begin(struct user_program *user)
+int64_t user_program_begin(struct user_program *user)
 {
     user->disturbed = false;
     traffic_read(user);
     g_array_set_size(user->happenings, 0);
-    note_report((struct live_note){.kind = NOTE_BEGINS});
+    return note_report((struct live_note){.kind = NOTE_BEGINS});
 }
 
 /* A write must not hold the program while the nodes answer. */

@@ -188,6 +188,7 @@ static void driver_supervise(struct live_log *log, const struct isolation *isola
         .limited = limit_note,
         .heard = log->spec.has_program ? tracer_event_keep : NULL,
         .context = log,
+        .ledger = log->spec.has_program ? LIVE_LEDGER : NULL,
     });
     int error = supervisor == NULL ? errno : supervisor_start(supervisor);
     if (error != 0)

@@ -1,7 +1,7 @@
 /* Adds the failures and notes about the user's program to the report of a `crashq serve` run (report_run.c). They come
  * from the member `program` of the result. */
 #include "analysis/report/sections.h"
-#include "real/programs/report/undecided.h"
+#include "real/programs/report/report.h"
 
 void undecided_add(const struct subject *subject, const char *text)
 {

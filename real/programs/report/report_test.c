@@ -5,7 +5,7 @@
 #include "analysis/report/sections.h"
 #include "analysis/text/measure_names.h"
 #include "analysis/text/say.h"
-#include "real/programs/report/undecided.h"
+#include "real/programs/report/report.h"
 
 enum { FINDINGS_TOLD = 5 }; /* the terminal shows the stories of further ones only with --verbose */
 enum { SEARCH_RUNS = 20 };  /* that the answer suggests */
@@ -29,6 +29,17 @@ static char *list_text(struct json_object *object, const char *path)
 static bool test_halted(struct json_object *test)
 {
     return field_count(test, "failures") == 1 && field_count(test, "only") == 0;
+}
+
+static bool test_is_replay(struct json_object *test)
+{
+    return field_is(field_item(test, "only", 0), "", TEST_REPLAY_NAME);
+}
+
+/* A cell of every-step has its own name, such as "kill at step 2". */
+static const char *row_name(struct json_object *row)
+{
+    return field_text(row, field(row, "step") != NULL ? "description" : "name");
 }
 
 /* ---- the conclusion ---- */
@@ -79,9 +90,9 @@ static void findings_answer(const struct subject *subject, struct json_object *t
             sentence_with_remedy(row != NULL ? field_text(row, "problem") : field_text(problem, "text"), problem);
         g_autofree char *number = count > 1 ? g_strdup_printf("finding %u: ", i + 1) : g_strdup("");
         bool faultless = field(finding, "faults") != NULL && field_count(finding, "faults") == 0;
-        g_autofree char *where = faultless     ? g_strdup("without any fault, ")
-                                 : row != NULL ? g_strdup_printf("in %s, ", field_text(row, "name"))
-                                               : g_strdup("");
+        g_autofree char *where = faultless                              ? g_strdup("without any fault, ")
+                                 : row != NULL && !test_is_replay(test) ? g_strdup_printf("in %s, ", row_name(row))
+                                                                        : g_strdup("");
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s%s%s", number, where, sentence);
         report_case(subject->report, OUTCOME_FAILED, sentence, "finding %u: %s", i + 1, field_text(finding, "key"));
     }
@@ -100,6 +111,11 @@ static void findings_answer(const struct subject *subject, struct json_object *t
     }
     if (result_outcome(subject->result) != OUTCOME_HELD)
         return;
+    if (test_is_replay(test)) {
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%sthe program coped with the stored faults",
+                        field_count(test, "accepted") > 0 ? "apart from accepted findings, " : "");
+        return;
+    }
     double standard = 0;
     for (guint i = 0; i < field_count(test, "failures"); i++) {
         struct json_object *row = field_item(test, "failures", i);
@@ -178,9 +194,9 @@ static void delay_answer(const struct subject *subject, struct json_object *test
     g_autofree char *calm = delay_words(test);
     if (worst != NULL)
         report_add(subject->report, BLOCK_ANSWER,
-                   "In %s, jobs waited up to %.0f s while %s ran, against %s without faults.%s",
-                   field_text(worst, "name"), worst_s, field_number(test, "nodes") > 1 ? "most nodes" : "the broker",
-                   calm, field(test, "max_delay") == NULL ? " --set program.max-delay=TIME sets a limit." : "");
+                   "In %s, jobs waited up to %.0f s while %s ran, against %s without faults.%s", row_name(worst),
+                   worst_s, field_number(test, "nodes") > 1 ? "most nodes" : "the broker", calm,
+                   field(test, "max_delay") == NULL ? " --set program.max-delay=TIME sets a limit." : "");
     if (passed_maximum(test, "scorecard.longest_delay") > field_number(test, "max_delay"))
         report_add(subject->report, BLOCK_ANSWER,
                    "Longer delays passed, because program.max-delay does not count the time of a partition, or in "
@@ -229,7 +245,7 @@ static void setting_answer(const struct subject *subject, struct json_object *te
     else if (*unfed != '\0')
         report_add(report, BLOCK_ANSWER, "Not tested: the work on messages from %s, because none arrived.", unfed);
     g_autofree char *only = list_text(test, "only");
-    if (*only != '\0')
+    if (*only != '\0' && !test_is_replay(test))
         report_add(report, BLOCK_ANSWER, "Not tested: the failures other than %s, because of --only.", only);
     double ended = field_number(test, "search.ended_first");
     for (guint i = 0; i < field_count(test, "failures"); i++)
@@ -263,6 +279,22 @@ static void setting_answer(const struct subject *subject, struct json_object *te
                          field_text(limit, ""));
 }
 
+/* The command that repeats a finding or a cell. `replay` takes no option from a result that would open the network. */
+static char *repeat_line(const struct subject *subject, struct json_object *entry)
+{
+    const char *directory = subject->wishes.directory != NULL ? subject->wishes.directory : "";
+    g_autoptr(GPtrArray) options = field_texts(subject->result, "test.serve_options");
+    bool serves = g_ptr_array_find_with_equal_func(options, "--share-network", g_str_equal, NULL);
+    g_autofree char *path = g_build_filename(*directory == '-' ? "." : "", directory, field_text(entry, "folder"),
+                                             serves ? "scenario.yaml" : NULL, NULL);
+    GString *line = g_string_new(serves ? "crashq serve --virtual-time" : "crashq replay");
+    for (guint i = 0; serves && i < options->len; i++)
+        command_add(line, "", options->pdata[i]);
+    command_add(line, "", path);
+    g_string_append_printf(line, " --%s", subject->wishes.program != NULL ? subject->wishes.program : " COMMAND");
+    return g_string_free(line, FALSE);
+}
+
 /* ---- the table ---- */
 
 /* Without a scorecard, the connections tell how soon the program was back. */
@@ -288,7 +320,7 @@ static void row_case(const struct subject *subject, struct json_object *row, boo
 {
     const struct test_run_row *kind = test_run_row_of(row);
     const char *message = kind->skipped != NULL ? kind->skipped : field_text(row, "problem");
-    const char *detail = is_repeated ? "description" : "queues";
+    const char *detail = is_repeated || field(row, "step") != NULL ? "description" : "queues";
     report_case(subject->report, field_is(row, "accepted", "true") ? OUTCOME_SKIPPED : kind->outcome, message, "%s%s%s",
                 field_text(row, "name"), field(row, detail) != NULL ? ", " : "", field_text(row, detail));
 }
@@ -302,10 +334,17 @@ static bool row_is_repeated(struct json_object *test, guint index)
            !field_is(last, "description", field_text(row, "description"));
 }
 
+/* The cells of every-step come last, and have their own table. NULL: there is no other row with this index. */
+static struct json_object *standard_row(struct json_object *test, guint index)
+{
+    struct json_object *row = field_item(test, "failures", index);
+    return field(row, "step") == NULL ? row : NULL;
+}
+
 static void scores_add(struct page_table *table, struct json_object *test, bool has_types)
 {
     struct json_object *row;
-    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+    for (guint i = 0; (row = standard_row(test, i)) != NULL; i++) {
         cell_add(table, field_text(row, "name"));
         if (has_types)
             cell_add(table, field_text(row, "queues"));
@@ -323,7 +362,7 @@ static void outcomes_add(struct page_table *table, struct json_object *test, boo
 {
     struct json_object *row;
     bool numbered = field_count(test, "findings") > 1;
-    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+    for (guint i = 0; (row = standard_row(test, i)) != NULL; i++) {
         bool is_quorum = field_is(row, "queues", "quorum");
         struct json_object *next = field_is(row, "queues", "classic") ? field_item(test, "failures", i + 1) : NULL;
         struct json_object *quorum = is_quorum ? row : field_is(next, "name", field_text(row, "name")) ? next : NULL;
@@ -363,7 +402,7 @@ static void failures_add(const struct subject *subject, struct json_object *test
         returned |= test_run_row_of(row)->outcome == OUTCOME_HELD && !isnan(field_number(row, "back"));
         row_case(subject, row, row_is_repeated(test, i));
     }
-    if (test_halted(test))
+    if (test_halted(test) || standard_row(test, 0) == NULL)
         return;
     report_add(subject->report, BLOCK_SECTION, "Failures");
     const char *broker = field_text(test, field(test, "broker") != NULL ? "broker" : "profile");
@@ -382,42 +421,57 @@ static void failures_add(const struct subject *subject, struct json_object *test
                          both ? "k:failure|t:classic queue|t:quorum queue|t:fault" : "k:failure|t:outcome|t:fault"),
             test, both);
     g_autofree char *calm = delay_words(test);
-    if (has_scores)
+    if (has_scores && !test_is_replay(test))
         report_add(subject->report, BLOCK_TEXT,
                    "The numbers count the jobs of the ledger. Without faults, the longest delay is %s.", calm);
     if (returned && !has_scores && field(test, "broker") != NULL)
         report_add(subject->report, BLOCK_TEXT,
                    "'back in' is the longest time from the failure of a connection to the first answer on a new one.");
-    search_add(subject, field(test, "search"));
+}
+
+/* An interrupted test can end within a row. */
+static void step_add(struct page_table *table, struct json_object *test, guint first, guint columns)
+{
+    struct json_object *row = field_item(test, "failures", first);
+    bool is_harmed = false;
+    cell_add(table, field_text(row, "step.number"));
+    cell_add(table, field_text(row, "step.text"));
+    for (guint i = 0; i < columns; i++) {
+        row = field_item(test, "failures", first + i);
+        bool has_failed = field_is(row, "outcome", test_run_word(OUTCOME_FAILED)) && !field_is(row, "accepted", "true");
+        cell_take(table, g_strconcat(has_failed ? "FAIL: " : "", field_text(row, "step.outcome"), NULL));
+        is_harmed |= has_failed;
+    }
+    row_mark(table, is_harmed);
+}
+
+static void steps_add(const struct subject *subject, struct json_object *test)
+{
+    enum { COLUMNS = 3 };
+    guint first = 0, count = field_count(test, "failures");
+    while (standard_row(test, first) != NULL)
+        first++;
+    if (first == count)
+        return;
+    report_add(subject->report, BLOCK_SECTION, "Steps of one job");
+    struct page_table *table = report_table(
+        subject->report, "Outcome of a fault of the worker at each step:", "n:step|k:action|t:kill|t:SIGTERM|t:reset");
+    for (guint i = first; i < count; i += COLUMNS)
+        step_add(table, test, i, COLUMNS);
+    struct json_object *last = field_item(test, "failures", count - 1);
+    if (field_number(last, "step.number") < field_number(last, "step.of"))
+        report_add(subject->report, BLOCK_TEXT, "Not tested: the later steps, up to step %s.",
+                   field_text(last, "step.of"));
+    report_add(
+        subject->report, BLOCK_TEXT,
+        "The table covers one job and one schedule of threads and packets; other jobs or seeds can take other "
+        "steps. A fault at '<-' hits while the data is in transit, and otherwise just after the action. To repeat "
+        "a cell, name its folder, which ends in kill, stop or disconnect:");
+    g_autofree char *line = repeat_line(subject, field_item(test, "failures", first));
+    report_add(subject->report, BLOCK_CODE, "%s", line);
 }
 
 /* ---- findings ---- */
-
-/* Its own folder keeps the result with the scenario. */
-static void real_repeat_add(GString *line, struct json_object *test, struct json_object *finding, const char *directory)
-{
-    g_autofree char *again =
-        g_strconcat(*directory != '\0' ? directory : "again", *directory != '\0' ? "-again" : NULL, NULL);
-    g_string_printf(line, "crashq test --only %s%s --force", field_count(finding, "faults") > 0 ? "scenario" : "none",
-                    field_count(test, "serve_options") > 0 ? "" : " --keep-writes");
-    command_add(line, "--out", again);
-}
-
-static char *repeat_line(const struct subject *subject, struct json_object *finding)
-{
-    const char *directory = subject->wishes.directory != NULL ? subject->wishes.directory : "";
-    g_autofree char *path =
-        g_build_filename(*directory == '-' ? "." : "", directory, field_text(finding, "folder"), "scenario.yaml", NULL);
-    GString *line = g_string_new("crashq serve --virtual-time");
-    bool is_real = field(subject->result, "test.broker") != NULL;
-    if (is_real)
-        real_repeat_add(line, field(subject->result, "test"), finding, directory);
-    for (guint i = 0; !is_real && i < field_count(subject->result, "test.serve_options"); i++)
-        command_add(line, "", field_text(field_item(subject->result, "test.serve_options", i), ""));
-    command_add(line, "", path);
-    g_string_append_printf(line, " --%s", subject->wishes.program != NULL ? subject->wishes.program : " COMMAND");
-    return g_string_free(line, FALSE);
-}
 
 static void faults_add(struct report *report, struct json_object *finding, bool fails)
 {
@@ -427,7 +481,7 @@ static void faults_add(struct report *report, struct json_object *finding, bool 
         g_string_append_printf(faults, "- %s\n", field_text(field_item(finding, "faults", i), ""));
     if (count == 0)
         return;
-    bool reduced = fails && !field_is(finding, "second_run", "none");
+    bool reduced = fails && field(finding, "second_run") != NULL && !field_is(finding, "second_run", "none");
     report_add(report, BLOCK_TEXT, "%s%s%s%s%s:",
                count > 1 ? (reduced ? "The smallest faults that show it" : "Its faults")
                : reduced ? "The smallest fault that shows it"
@@ -436,6 +490,18 @@ static void faults_add(struct report *report, struct json_object *finding, bool 
                field(finding, "queues") != NULL ? " queue" : "",
                field_is(finding, "apart", "true") ? ", while the queues are on another node than the program" : "");
     report_add(report, BLOCK_CODE, "%s", faults->str);
+}
+
+static void story_add(struct report *report, struct json_object *entry)
+{
+    struct json_object *item;
+    struct page_table *table = report_table(report, "Trace of this run:", "n:time|k:source|t:event");
+    for (guint i = 0; (item = field_item(entry, "story", i)) != NULL; i++) {
+        cell_take(table, g_strdup_printf(MOMENT, field_number(item, "time")));
+        cell_add(table, field_text(item, "source"));
+        cell_add(table, field_text(item, "text"));
+        row_mark(table, field_is(item, "source", "fault"));
+    }
 }
 
 static void finding_add(const struct subject *subject, struct json_object *finding, guint number, bool fails)
@@ -462,24 +528,20 @@ static void finding_add(const struct subject *subject, struct json_object *findi
         report_add(report, BLOCK_TEXT, "To accept it as known, add this to the section 'program': accept: [%s]",
                    names->str);
     faults_add(report, finding, fails);
-    struct page_table *table = report_table(report, "Trace of this run:", "n:time|k:source|t:event");
-    for (guint i = 0; (item = field_item(finding, "story", i)) != NULL; i++) {
-        cell_take(table, g_strdup_printf(MOMENT, field_number(item, "time")));
-        cell_add(table, field_text(item, "source"));
-        cell_add(table, field_text(item, "text"));
-        row_mark(table, field_is(item, "source", "fault"));
-    }
+    story_add(report, finding);
     if (field(finding, "folder") == NULL)
         return;
     g_autofree char *line = repeat_line(subject, finding);
-    report_add(report, BLOCK_TEXT, "%s %s, also after a change of the program, until a test replaces this folder:",
+    report_add(report, BLOCK_TEXT, "%s %s, %s, until a test replaces this folder:",
                field_is(finding, "second_run", "same") ? "A second run had the same fingerprint."
                : field_is(finding, "second_run", "different")
                    ? "A second run had a different fingerprint, so it may not be reproducible."
                : field_count(finding, "limits") > 0 ? "It ran in real time, so it may not be reproducible."
                                                     : "The run is stored.",
                subject->wishes.directory != NULL ? "This command repeats it"
-                                                 : "In the folder of the result, this command repeats it");
+                                                 : "In the folder of the result, this command repeats it",
+               field(finding, "timing") != NULL ? "while the program's timing is unchanged"
+                                                : "also after a change of the program");
     report_add(report, BLOCK_CODE, "%s", line);
 }
 
@@ -493,25 +555,37 @@ void report_of_test(struct subject *subject)
     delay_answer(subject, test);
     setting_answer(subject, test);
     failures_add(subject, test);
+    steps_add(subject, test);
+    search_add(subject, field(test, "search"));
     for (guint i = 0; (finding = field_item(test, "findings", i)) != NULL; i++)
         finding_add(subject, finding, i + 1, true);
     for (guint i = 0; (finding = field_item(test, "undecided", i)) != NULL; i++)
         finding_add(subject, finding, i + 1, false);
 }
 
-/* ---- the folder of one finding beside a real broker ---- */
+/* ---- the folder of one finding with a real broker ---- */
+
+struct json_object *test_entry_of_folder(struct json_object *result, const char *folder, guint *ret_number)
+{
+    const char *list = g_str_has_prefix(folder, "step")        ? "test.failures"
+                       : g_str_has_prefix(folder, "undecided") ? "test.undecided"
+                                                               : "test.findings";
+    struct json_object *entry;
+    for (*ret_number = 1; (entry = field_item(result, list, *ret_number - 1)) != NULL; ++*ret_number)
+        if (field_is(entry, "folder", folder))
+            return entry;
+    return NULL;
+}
 
 /* Reads the result above the folder into the subject, which needs subject_close(). NULL: an error was printed. */
 static struct json_object *finding_open(struct subject *subject, const char *directory, guint *ret_number)
 {
     g_autofree char *whole = g_canonicalize_filename(directory, NULL), *folder = g_path_get_basename(whole);
-    const char *list = g_str_has_prefix(folder, "undecided") ? "test.undecided" : "test.findings";
     subject->wishes.directory = subject->directory = g_path_get_dirname(whole);
     subject->result = stored_json_tree(subject->directory, subject->status);
-    struct json_object *finding;
-    for (*ret_number = 1; (finding = field_item(subject->result, list, *ret_number - 1)) != NULL; ++*ret_number)
-        if (field_is(finding, "folder", folder))
-            return finding;
+    struct json_object *finding = test_entry_of_folder(subject->result, folder, ret_number);
+    if (finding != NULL)
+        return finding;
     cli_say(stderr, "crashq: %s is a finding of a test, and needs the result.json in the folder above it\n", directory);
     subject_fail(subject, EXIT_USAGE);
     return NULL;
@@ -525,6 +599,11 @@ struct report *report_of_finding(const char *directory, int *ret_status)
     if (finding != NULL) {
         subject.report = report_new();
         subject.report->verbose = true;
+    }
+    if (field(finding, "step") != NULL) {
+        faults_add(subject.report, finding, false);
+        story_add(subject.report, finding);
+    } else if (finding != NULL) {
         finding_add(&subject, finding, number, g_str_has_prefix(field_text(finding, "folder"), "finding"));
     }
     subject_close(&subject);

@@ -123,15 +123,22 @@ char *role_target_name(const struct scenario_program *program, const struct scen
     return target->copy != 0 ? g_strdup_printf("%s %u", name, target->copy) : g_strdup(name);
 }
 
-char *role_part_name(const struct scenario_program *program, uint32_t part)
+struct scenario_selector role_part_target(const struct scenario_program *program, uint32_t part)
 {
     const struct scenario_role *role = scenario_part_role(program, part);
-    uint32_t copy = 1;
+    uint8_t copy = 1;
     if (role == NULL || scenario_part_role(program, 2) == NULL)
-        return NULL;
+        return (struct scenario_selector){0};
     while (scenario_part_role(program, part - copy) == role)
         copy++;
-    return role->copies > 1 ? g_strdup_printf("%s %u", role->name, copy) : g_strdup(role->name);
+    return (struct scenario_selector){.role = (uint8_t)(role - program->roles + 1),
+                                      .copy = role->copies > 1 ? copy : 0};
+}
+
+char *role_part_name(const struct scenario_program *program, uint32_t part)
+{
+    struct scenario_selector target = role_part_target(program, part);
+    return role_target_name(program, &target);
 }
 
 /* An interpreter or a wrapper says less than the first file that it gets. */

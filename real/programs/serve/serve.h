@@ -179,6 +179,8 @@ GPtrArray *commands_distinct(char *const *command);
 /* The words of one command that runs all; the command of a process set (process_set.h). The caller frees them. */
 char **command_joined(char *const *command);
 char **command_parts(char *const *command, const struct scenario_program *program);
+/* Sets `role` and `copy` to select a part, as far as the program has several of them. */
+struct scenario_selector role_part_target(const struct scenario_program *program, uint32_t part);
 /* Such as "worker" or "worker 2". NULL: the target is no role; the program has only one part. The caller frees it. */
 char *role_target_name(const struct scenario_program *program, const struct scenario_selector *target);
 char *role_part_name(const struct scenario_program *program, uint32_t part);

@@ -147,7 +147,11 @@ static int64_t server_turn(struct server *server)
         work_ledger_follow(server->ledger, server->stage->now_ns);
     int64_t due_ns = sockets_run(server->sockets);
     int64_t kill_ns = injections_follow(&server->strikes);
-    kill_ns = server->child.supervisor != NULL ? MIN(kill_ns, server->child.tend_ns) : kill_ns;
+    if (server->child.supervisor != NULL) {
+        int64_t hold_ns = process_set_fault_ns(server->stage->scenario, server->stage->now_ns);
+        supervisor_hold(server->child.supervisor, hold_ns);
+        kill_ns = MIN(kill_ns, MIN(hold_ns, server->child.tend_ns));
+    }
     server->calm_ns = MIN(MIN(due_ns, kill_ns), server->stage->now_ns + WAIT_MAX_NS);
     injections_print(&server->strikes);
     signals_check(server);

@@ -94,7 +94,12 @@ void stage_log_in_management(struct stage *stage, uint32_t wire, uint32_t node)
 void stage_log_in(struct stage *stage, uint32_t wire, uint32_t node, uint32_t process, uint32_t heartbeat_s)
 {
     stage_sign(stage, SIGN_LOGIN, wire, process, (struct frame){.count = heartbeat_s});
-    stage_input(stage, GUEST_OPEN, wire, node);
+    struct scenario_selector owner =
+        role_part_target(&stage->scenario->program, process_table_part(stage->process_table, process));
+    struct guest_input *input = guest_input_begin(&stage->input, GUEST_OPEN);
+    input->node = (uint16_t)node;
+    input->value = owner.role | (uint32_t)owner.copy << 8;
+    input_add(stage, wire);
 }
 
 void stage_send(struct stage *stage, uint32_t wire, const struct frame *frame)

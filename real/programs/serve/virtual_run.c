@@ -99,6 +99,16 @@ static bool run_isolate(struct virtual_run *run, struct server_options *options)
                 g_strerror(run->isolation.refusal));
         return false;
     }
+    const struct scenario_program *program = &run->scenario->program;
+    for (uint32_t i = 0; i < program->role_count && run->isolation.refusal != 0; i++) {
+        if (!manager_runs_as_init(&program->roles[i]))
+            continue;
+        cli_say(stderr,
+                "crashq: this machine does not allow namespaces (%s), so the role '%s' cannot be process 1. Give it "
+                "'signal: all' to run it as if it had an init process. " ISOLATION_REMEDY "\n",
+                g_strerror(run->isolation.refusal), program->roles[i].name);
+        return false;
+    }
     if (run->isolation.refusal != 0 && run->watcher == NULL)
         cli_say(stderr,
                 "crashq: this machine does not allow namespaces (%s), so the command can reach its whole "
@@ -173,7 +183,8 @@ struct supervisor *virtual_run_supervise(struct virtual_run *run, char **command
                                                        .aside = aside,
                                                        .limited = limit_note,
                                                        .heard = tracer_event_note,
-                                                       .context = run});
+                                                       .context = run,
+                                                       .ledger = g_environ_getenv(environment, WORK_LEDGER_VARIABLE)});
 }
 
 void virtual_run_repeat(struct virtual_run *run, struct digest fingerprint)

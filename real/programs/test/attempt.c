@@ -8,6 +8,8 @@
  *     reduced                     of some runs that did not hold: the answer of the simplest plan with its mistake,
  *                                 its `faults`, `queues`, `apart`, `second_run`, and perhaps its outcome `with_quorum`
  *     further                     the same for other mistakes of the run, each as the first problem of its answer
+ *     step                        of a cell of every-step, which also keeps its story and files
+ *     missed                      the run has not repeated the timing at which its fault was aimed
  *
  * Later releases merge these records, so their members keep their meanings. */
 #include "real/programs/test/internal.h"
@@ -23,7 +25,7 @@
 #define REDELIVERY_EXTRA_NS (130 * NS_PER_S) /* with it, a patient run outlasts a redelivery timer of five minutes */
 #define CHEAP_RATE 50                        /* messages per second */
 
-static struct json_object *plan_run(struct test_setup *setup, const struct traits *traits, const struct plan *plan)
+struct json_object *plan_run(struct test_setup *setup, const struct traits *traits, const struct plan *plan)
 {
     struct json_object *answer = share_answer(setup, traits, plan);
     if (answer != NULL || cli_interrupted() || g_atomic_int_get(&setup->status) != EXIT_HELD)
@@ -31,10 +33,11 @@ static struct json_object *plan_run(struct test_setup *setup, const struct trait
     struct tree_node *scenario = plan_scenario(setup, traits, plan);
     answer = test_setup_run(setup, scenario, false);
     tree_free(scenario);
+    answer_check_timing(answer, plan->timing);
     return answer;
 }
 
-static bool outcome_is(struct json_object *answer, enum outcome_kind outcome)
+bool answer_is(struct json_object *answer, enum outcome_kind outcome)
 {
     return field_is(answer, "outcome", test_run_word(outcome));
 }
@@ -43,7 +46,7 @@ static bool outcome_is(struct json_object *answer, enum outcome_kind outcome)
 static bool more_time_may_help(struct json_object *answer)
 {
     struct json_object *problem;
-    if (outcome_is(answer, OUTCOME_UNTESTED))
+    if (answer_is(answer, OUTCOME_UNTESTED))
         return !field_is(answer, "key", TEST_RUN_TOO_BUSY);
     for (guint i = 0; (problem = field_item(answer, "problems", i)) != NULL; i++)
         if (verdict_may_mend(field_text(problem, "key")) && (i == 0 || !field_is(answer, "exited", "true")))
@@ -61,9 +64,9 @@ static bool redelivery_may_come(const struct test_setup *setup, const struct tra
 
 /* ---- reduction ---- */
 
-static void text_add(struct json_object *object, const char *key, const char *text)
+void answer_put(struct json_object *answer, const char *key, const char *text)
 {
-    json_object_object_add(object, key, text != NULL ? json_object_new_string(text) : NULL);
+    json_object_object_add(answer, key, text != NULL ? json_object_new_string(text) : NULL);
 }
 
 static bool problems_agree(struct json_object *one, struct json_object *other)
@@ -77,13 +80,13 @@ static bool answer_focus(struct json_object *answer, struct json_object *like)
 {
     struct json_object *problems = field(answer, "problems"), *problem;
     for (guint i = 0; (problem = field_item(problems, "", i)) != NULL; i++) {
-        if (!outcome_is(problem, OUTCOME_FAILED) || !problems_agree(problem, like) ||
+        if (!answer_is(problem, OUTCOME_FAILED) || !problems_agree(problem, like) ||
             field_is(problem, "follows", "true"))
             continue;
         if (i > 0) { /* the consequences belong to a graver one */
             struct json_object *alone = json_object_new_array();
             json_object_array_add(alone, json_object_get(problem));
-            text_add(answer, "key", field_text(problem, "key"));
+            answer_put(answer, "key", field_text(problem, "key"));
             json_object_object_add(answer, "problems", alone);
         }
         return true;
@@ -143,27 +146,32 @@ static const char *queues_word(const struct test_setup *setup, const struct trai
     return !plans_vary_queues(setup, traits) ? NULL : plan->quorum ? "quorum" : "classic";
 }
 
-static void plan_describe(struct json_object *answer, const struct test_setup *setup, const struct traits *traits,
-                          const struct plan *plan)
+void answer_describe_faults(struct json_object *answer, const struct tree_node *scenario)
 {
-    struct tree_node *scenario = plan_scenario(setup, traits, plan);
     const struct tree_node *faults = tree_get(scenario, "faults");
     struct json_object *texts = json_object_new_array();
     for (guint i = 0; faults != NULL && i < faults->items->len; i++) {
         g_autofree char *text = tree_inline(faults->items->pdata[i]);
         json_object_array_add(texts, json_object_new_string(text));
     }
-    tree_free(scenario);
     json_object_object_add(answer, "faults", texts);
-    json_object_object_add(answer, "apart", json_object_new_boolean(plan->apart && setup->broker == NULL));
-    text_add(answer, "queues", queues_word(setup, traits, plan));
 }
 
-/* Takes the answer. At the real pace, a run neither repeats nor is cheap. NULL: see test_setup_run(). */
+static void plan_describe(struct json_object *answer, const struct test_setup *setup, const struct traits *traits,
+                          const struct plan *plan)
+{
+    struct tree_node *scenario = plan_scenario(setup, traits, plan);
+    answer_describe_faults(answer, scenario);
+    tree_free(scenario);
+    json_object_object_add(answer, "apart", json_object_new_boolean(plan->apart && setup->broker == NULL));
+    answer_put(answer, "queues", queues_word(setup, traits, plan));
+}
+
+/* Takes the answer. At the real pace, a run neither repeats nor is cheap. A cell is already minimal. NULL: see test_setup_run(). */
 static struct json_object *answer_explain(struct test_setup *setup, const struct traits *traits, struct plan plan,
                                           struct json_object *answer)
 {
-    bool repeats = outcome_is(answer, OUTCOME_FAILED) && field_count(answer, "limits") == 0;
+    bool repeats = answer_is(answer, OUTCOME_FAILED) && field_count(answer, "limits") == 0 && plan.cell == 0;
     g_autoptr(json_object) reduced = repeats && !traits->halts ? plan_reduce(setup, traits, &plan, answer) : answer;
     g_autoptr(json_object) second = NULL;
     if (reduced != NULL && repeats)
@@ -172,15 +180,15 @@ static struct json_object *answer_explain(struct test_setup *setup, const struct
         return NULL;
     bool same = field_is(second, "fingerprint", field_text(reduced, "fingerprint")) &&
                 field_count(reduced, "limits") + field_count(second, "limits") == 0;
-    text_add(reduced, "second_run", !repeats ? "none" : same ? "same" : "different");
+    answer_put(reduced, "second_run", !repeats ? "none" : same ? "same" : "different");
     plan_describe(reduced, setup, traits, &plan);
-    if (!same || plan.quorum || !plans_vary_queues(setup, traits) || traits->halts)
+    if (!same || plan.quorum || plan.timing != NULL || !plans_vary_queues(setup, traits) || traits->halts)
         return g_steal_pointer(&reduced);
     plan.quorum = true;
     g_autoptr(json_object) replicated = plan_run(setup, traits, &plan);
     if (replicated == NULL)
         return NULL;
-    text_add(reduced, "with_quorum", field_text(replicated, "outcome"));
+    answer_put(reduced, "with_quorum", field_text(replicated, "outcome"));
     return g_steal_pointer(&reduced);
 }
 
@@ -193,27 +201,32 @@ static struct json_object *answer_copy(struct json_object *object)
     return copy;
 }
 
+void answer_undecide(struct json_object *answer, const char *key, const char *text, const char *remedy)
+{
+    struct json_object *problem = json_object_new_object(), *problems = json_object_new_array();
+    answer_put(problem, "outcome", test_run_word(OUTCOME_UNTESTED));
+    answer_put(problem, "key", key);
+    answer_put(problem, "text", text);
+    answer_put(problem, "remedy", remedy);
+    json_object_array_add(problems, problem);
+    json_object_object_add(answer, "problems", problems);
+    answer_put(answer, "outcome", test_run_word(OUTCOME_UNTESTED));
+    answer_put(answer, "key", key);
+}
+
 /* The crash of a program on a message that it cannot know is no finding. */
 static struct json_object *halt_answer(const struct test_setup *setup, const struct traits *traits)
 {
     struct json_object *answer = answer_copy(traits->answer);
     if (!traits->rejects_feed)
         return answer;
-    struct json_object *problem = json_object_new_object(), *problems = json_object_new_array();
     bool crashed = field_is(answer, "key", REMARK_OF_STATUS);
     g_autofree char *text =
         g_strconcat(crashed ? "the command failed after it got " : "the program acknowledged none of ",
                     setup->bodies != NULL ? "the messages of --bodies" : "the messages that crashq made up", NULL);
-    text_add(problem, "outcome", test_run_word(OUTCOME_UNTESTED));
-    text_add(problem, "key", "feed_refused");
-    text_add(problem, "text", text);
-    text_add(problem, "remedy",
-             "Give it messages that it can use: write their bodies into a file for --bodies, or start "
-             "their sender in the same command.");
-    json_object_array_add(problems, problem);
-    json_object_object_add(answer, "problems", problems);
-    text_add(answer, "outcome", test_run_word(OUTCOME_UNTESTED));
-    text_add(answer, "key", "feed_refused");
+    answer_undecide(answer, "feed_refused", text,
+                    "Give it messages that it can use: write their bodies into a file for --bodies, or start "
+                    "their sender in the same command.");
     return answer;
 }
 
@@ -224,7 +237,7 @@ static bool others_explain(struct test_setup *setup, const struct traits *traits
     g_autoptr(json_object) further = json_object_new_array();
     struct json_object *problem;
     for (guint i = 1; (problem = field_item(answer, "problems", i)) != NULL; i++) {
-        if (!outcome_is(problem, OUTCOME_FAILED) || !field_is(problem, "follows", "false"))
+        if (!answer_is(problem, OUTCOME_FAILED) || !field_is(problem, "follows", "false"))
             continue;
         g_autoptr(json_object) focused = answer_copy(answer);
         if (problems_agree(field_item(answer, "problems", 0), problem) || !answer_focus(focused, problem) ||
@@ -250,7 +263,7 @@ static bool answer_lacks_role(struct json_object *answer)
 static bool answer_improves(struct json_object *answer, struct json_object *narrow)
 {
     const char *role = field_text(field_item(answer, "problems", 0), "role");
-    return outcome_is(narrow, OUTCOME_FAILED) && !answer_lacks_role(narrow) &&
+    return answer_is(narrow, OUTCOME_FAILED) && !answer_lacks_role(narrow) &&
            (answer_lacks_role(answer) || field_is(field_item(narrow, "problems", 0), "role", role));
 }
 
@@ -262,7 +275,7 @@ static struct json_object *plan_narrow(struct test_setup *setup, const struct tr
 {
     uint32_t roles = setup->scenario->program.role_count, last = MAX(plan->count, 1) - 1;
     if (setup->broker == NULL || roles < 2 || plan->count == 0 || !fault_ends_program(&plan->faults[last]) ||
-        plan->faults[last].role != 0 || !outcome_is(answer, OUTCOME_FAILED) ||
+        plan->faults[last].role != 0 || !answer_is(answer, OUTCOME_FAILED) ||
         !(answer_lacks_role(answer) || field_is(answer, "key", "acknowledged_not_done")))
         return answer;
     for (uint32_t turn = 0; turn < (last > 0 ? 2 : 1) * roles; turn++) {
@@ -281,20 +294,27 @@ static struct json_object *plan_narrow(struct test_setup *setup, const struct tr
     return answer;
 }
 
+/* Repeats the run with a longer plan if more time may change its outcome. NULL: see test_setup_run(). */
+static struct json_object *plan_decide(struct test_setup *setup, const struct traits *traits, struct plan *plan)
+{
+    if (plan->cell != 0 && setup->broker != NULL)
+        return cell_run(setup, traits, plan);
+    g_autoptr(json_object) answer = plan_run(setup, traits, plan);
+    if (answer == NULL || (!more_time_may_help(answer) && !redelivery_may_come(setup, traits, answer)))
+        return g_steal_pointer(&answer);
+    plan->watched_ns += redelivery_may_come(setup, traits, answer) ? REDELIVERY_EXTRA_NS : 0;
+    plan->patient = true;
+    return plan_run(setup, traits, plan);
+}
+
 struct json_object *attempt_perform(struct test_setup *setup, const struct traits *traits, struct plan plan,
                                     attempt_is_new *is_new, void *context)
 {
-    g_autoptr(json_object) answer = traits->halts ? halt_answer(setup, traits) : plan_run(setup, traits, &plan);
-    if (answer != NULL && !traits->halts &&
-        (more_time_may_help(answer) || redelivery_may_come(setup, traits, answer))) {
-        plan.watched_ns += redelivery_may_come(setup, traits, answer) ? REDELIVERY_EXTRA_NS : 0;
-        plan.patient = true;
-        json_object_put(answer);
-        answer = plan_run(setup, traits, &plan);
-    }
+    g_autoptr(json_object) answer = traits->halts ? halt_answer(setup, traits) : plan_decide(setup, traits, &plan);
     if (answer == NULL || (answer = plan_narrow(setup, traits, &plan, g_steal_pointer(&answer))) == NULL)
         return NULL;
     json_object_object_del(answer, "survey");
+    json_object_object_del(answer, "job");
     struct json_object *reduced = NULL;
     if (field(answer, "key") != NULL && is_new(context, answer) &&
         (reduced = answer_explain(setup, traits, plan, answer_copy(answer))) == NULL)
@@ -303,11 +323,16 @@ struct json_object *attempt_perform(struct test_setup *setup, const struct trait
         json_object_put(reduced);
         return NULL;
     }
-    json_object_object_del(answer, "story");
-    json_object_object_del(answer, "files");
+    if (plan.cell != 0) {
+        plan_describe(answer, setup, traits, &plan);
+        cell_describe(answer, setup, traits, &plan);
+    } else {
+        json_object_object_del(answer, "story");
+        json_object_object_del(answer, "files");
+    }
     json_object_object_add(answer, "reduced", reduced);
-    text_add(answer, "name", plan.name);
-    text_add(answer, "description", plan.description);
-    text_add(answer, "queues", queues_word(setup, traits, &plan));
+    answer_put(answer, "name", plan.name);
+    answer_put(answer, "description", plan.description);
+    answer_put(answer, "queues", queues_word(setup, traits, &plan));
     return g_steal_pointer(&answer);
 }

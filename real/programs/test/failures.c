@@ -40,6 +40,8 @@ enum need {
     NEEDS_COPIES,
     NEEDS_VIRTUAL_TIME,
     NEEDS_SERVICE,
+    NEEDS_PICKUP,
+    NEEDS_STEPS,
 };
 
 struct fault_row {
@@ -116,12 +118,19 @@ static const struct failure_row {
      .faults = {{"stop", AIM_PROGRAM, 1, .cue = AT_BUFFERED, .whom = SENDER}}, .one_type = true},
     {"copy-dies", "is killed for 60 s, and the other copies go on", NEEDS_COPIES,
      .faults = {{"kill", AIM_PROGRAM, 60, .cue = AT_WORKING, .whom = COPY}}, .one_type = true},
+    {"dies-at-pickup", "its worker is killed as the broker hands over a job, and restarts after 1 s", NEEDS_PICKUP,
+     .faults = {{"kill", AIM_PROGRAM, .length_s = 1}}, .one_type = true},
+    {"stops-at-pickup", "the same with SIGTERM", NEEDS_PICKUP, .faults = {{"stop", AIM_PROGRAM, .length_s = 1}},
+     .one_type = true},
+    {"reset-at-pickup", "only its worker's connections are reset as the broker hands over a job", NEEDS_PICKUP,
+     .faults = {{.action = "disconnect"}}, .one_type = true},
     /* The program starts again when its node is back. */
     {"both-die", "its node loses power for 2 s, and the program is killed in between", NEEDS_WANTS,
      .faults = {{"power-off", AIM_NODE, .length_s = 2}, {"kill", AIM_PROGRAM, 15, .after_ms = 500}}},
     {"all-die", "all machines lose power during a task, including the program's", NEEDS_OWN_WORK,
      .faults = {{"power-off", AIM_ALL, 5, .cue = AT_WORKING}, {"kill", AIM_PROGRAM, 15, .cue = AT_WORKING}}},
     {"scenario", "the faults of the scenario", .need = NEEDS_FAULTS},
+    {"every-step", "each of three faults at each step of one job", NEEDS_STEPS, .one_type = true},
 };
 
 bool failure_is_standard(const char *name)
@@ -203,6 +212,14 @@ static const char *need_unmet(enum need need, const struct test_setup *setup, co
         return traits->is_real ? "virtual time" : NULL;
     case NEEDS_SERVICE:
         return traits->length_ns > 0 ? "a program that keeps running" : need_unmet(NEEDS_VIRTUAL_TIME, setup, traits);
+    case NEEDS_STEPS:
+        if (setup->broker != NULL && field(traits->answer, "scorecard") == NULL)
+            return "a ledger with both 'want' and 'done'";
+        G_GNUC_FALLTHROUGH;
+    case NEEDS_PICKUP:
+        return field(traits->answer, "job") == NULL
+                   ? "a worker that writes 'done' to the ledger, or acknowledges AMQP messages without TLS"
+                   : need_unmet(NEEDS_VIRTUAL_TIME, setup, traits);
     case NEEDS_NOTHING:
         break;
     }
@@ -303,7 +320,8 @@ bool plans_vary_queues(const struct test_setup *setup, const struct traits *trai
 
 static bool row_is_chosen(const struct failure_row *row, const struct test_setup *setup)
 {
-    return setup->only->len == 0 || g_ptr_array_find_with_equal_func(setup->only, row->name, g_str_equal, NULL);
+    return (setup->only->len == 0 && row->need != NEEDS_STEPS) ||
+           g_ptr_array_find_with_equal_func(setup->only, row->name, g_str_equal, NULL);
 }
 
 char *failures_problem(const struct test_setup *setup, const struct traits *traits)
@@ -332,7 +350,7 @@ static void roles_add(GArray *plans, struct plan plan, enum need need, const str
         }
 }
 
-GArray *plans_standard(const struct test_setup *setup, const struct traits *traits)
+GArray *plans_standard(struct test_setup *setup, const struct traits *traits)
 {
     GArray *plans = g_array_new(FALSE, FALSE, sizeof(struct plan));
     if (traits->halts)
@@ -344,8 +362,12 @@ GArray *plans_standard(const struct test_setup *setup, const struct traits *trai
         if (!row->one_type && plans_vary_queues(setup, traits))
             g_array_append_val(plans, plan);
         plan.quorum = plans_vary_queues(setup, traits);
+        if (row->need == NEEDS_PICKUP)
+            plan_aim(&plan, setup, traits, field(traits->answer, "job.pickup"));
         if (row->need == NEEDS_ROLES || row->need == NEEDS_COPIES)
             roles_add(plans, plan, row->need, setup, traits);
+        else if (row->need == NEEDS_STEPS)
+            cells_add(plans, plan, setup, traits);
         else
             g_array_append_val(plans, plan);
     }

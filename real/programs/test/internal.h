@@ -14,6 +14,8 @@
 #define FEED_THIN "uniform(1100ms..1900ms)"
 #define FEED_THIN_FACTOR 3
 
+#define MOMENT_FIXED "at" /* in place of an event: the moment is `time_ns` of the run */
+
 /* The `nth` event of a kind, or some time after it. */
 struct moment {
     const char *event;
@@ -100,6 +102,8 @@ struct plan {
     int64_t faultless_ns; /* the faults are left out, and the run lasts this long; 0: they are not */
     struct share *share;  /* the boot that it can share, or NULL */
     guint turn;           /* ... and its place there */
+    const char *timing;   /* that its run must have to hit a step of a job, or NULL */
+    guint cell;           /* 1 + its place in setup->cells; 0: it is none */
     uint32_t count;
     struct planned_fault faults[PLAN_FAULTS_MAX];
 };
@@ -131,7 +135,21 @@ char *failures_problem(const struct test_setup *setup, const struct traits *trai
 /* Whether each failure is tried with both types of queues. */
 bool plans_vary_queues(const struct test_setup *setup, const struct traits *traits);
 /* The standard failures (struct plan) that apply, the simplest first. The caller frees the array. */
-GArray *plans_standard(const struct test_setup *setup, const struct traits *traits);
+GArray *plans_standard(struct test_setup *setup, const struct traits *traits);
+
+/* ---- every_step.c: faults at the steps of one job ---- */
+
+/* Aims the only fault of the plan at the worker, at a step of `job` in traits->answer. */
+void plan_aim(struct plan *plan, const struct test_setup *setup, const struct traits *traits, struct json_object *step);
+/* If the run has another timing, marks its answer as `missed`, so that it cannot hold. Both can be NULL. */
+void answer_check_timing(struct json_object *answer, const char *timing);
+/* Appends a variant of `plan` for each cell of the table. */
+void cells_add(GArray *plans, struct plan plan, struct test_setup *setup, const struct traits *traits);
+/* Runs a cell with a real broker, and can lengthen its plan. Call it once for a cell. NULL: see test_setup_run(). */
+struct json_object *cell_run(struct test_setup *setup, const struct traits *traits, struct plan *plan);
+/* Adds the member `step`. */
+void cell_describe(struct json_object *answer, const struct test_setup *setup, const struct traits *traits,
+                   const struct plan *plan);
 
 /* ---- project.c: the file crashq.yaml, and the roles of a command ---- */
 
@@ -154,6 +172,16 @@ void plans_share(struct test_setup *setup, const struct traits *traits, GArray *
 struct json_object *share_answer(struct test_setup *setup, const struct traits *traits, const struct plan *plan);
 
 /* ---- attempt.c: runs and reduces a plan ---- */
+
+/* NULL: see test_setup_run(). */
+struct json_object *plan_run(struct test_setup *setup, const struct traits *traits, const struct plan *plan);
+
+bool answer_is(struct json_object *answer, enum outcome_kind outcome);
+void answer_put(struct json_object *answer, const char *key, const char *text); /* `text` can be NULL */
+/* Replaces the answer's problems with this open question. */
+void answer_undecide(struct json_object *answer, const char *key, const char *text, const char *remedy);
+/* Adds the member `faults`. */
+void answer_describe_faults(struct json_object *answer, const struct tree_node *scenario);
 
 /* Whether a run with this outcome and key needs the member `reduced`. */
 typedef bool attempt_is_new(void *context, struct json_object *answer);

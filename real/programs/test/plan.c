@@ -155,11 +155,14 @@ static int64_t grace_ns(const struct scenario_program *program, const struct pla
 static struct tree_node *fault_new(const struct test_setup *setup, const struct traits *traits,
                                    const struct planned_fault *fault)
 {
-    struct tree_node *entry = edit_value("{when: {event: %s, of: program}}", fault->moment.event);
+    bool is_fixed = g_str_equal(fault->moment.event, MOMENT_FIXED);
+    struct tree_node *entry = edit_value(is_fixed ? "{}" : "{when: {event: %s, of: program}}", fault->moment.event);
     bool restarts = g_strv_contains((const char *const[]){"kill", "stop", "power-off", NULL}, fault->action);
     if (fault->moment.nth > 1)
         tree_put(tree_get(entry, "when"), "nth", edit_value("%u", fault->moment.nth));
-    if (fault->moment.after_ns > 0)
+    if (is_fixed)
+        duration_put(entry, "at", fault->moment.time_ns + fault->moment.after_ns);
+    else if (fault->moment.after_ns > 0)
         duration_put(entry, "after", fault->moment.after_ns);
     const struct scenario_program *program = &setup->scenario->program;
     g_autofree char *role = role_target_name(

@@ -170,7 +170,8 @@ struct plan plan_vary(const GArray *plans, uint64_t seed)
     stream_seed(&rng, seed, DRAW_PICK, 0);
     struct plan plan = g_array_index(plans, struct plan, below(&rng, plans->len));
     int64_t later_ns = below(&rng, 2) == 0 ? 0 : length_generate(&rng, 100 * NS_PER_US, 4);
-    plan.name = plan.description = NULL;
+    plan.name = plan.description = plan.timing = NULL;
+    plan.cell = 0;
     plan.seed = seed;
     for (uint32_t i = 0; i < plan.count; i++)
         plan.faults[i].moment.after_ns += later_ns;

@@ -61,7 +61,7 @@ static bool recipe_fits(const struct scenario *scenario, const struct live_broke
 static int broker_check(struct test_setup *setup, const struct live_broker *broker)
 {
     struct live_plan plan = {.broker = broker, .delays = true, .resets = true, .is_virtual = true};
-    int status = real_config_admit(setup->scenario, broker->name, false);
+    int status = real_config_admit(setup->scenario, broker->name, setup->is_stored);
     if (status != EXIT_HELD)
         return status;
     if (!live_installation_find(broker, setup->scenario->broker.dir, &plan.installation)) {
@@ -89,7 +89,7 @@ int real_load(struct test_setup *setup, bool has_nodes)
         tree_remove(setup->tree, "profile");
     if (!request_fits(setup) || !scenario_reload(setup))
         return EXIT_USAGE;
-    int status = setup->explains ? EXIT_HELD : real_paths_admit(setup->scenario, false);
+    int status = setup->explains ? EXIT_HELD : real_paths_admit(setup->scenario, setup->is_stored);
     if (status != EXIT_HELD)
         return status;
     const struct live_broker *broker = live_broker_open(setup->scenario->broker.name, &status);

@@ -32,6 +32,8 @@ struct test_setup {
     char *broker;           /* a real one, such as "NATS 2.10.23"; NULL: crashq's own */
     const char *recipe;     /* the text of that broker's recipe, or NULL */
     GPtrArray *shares;      /* see shared_runs.c; can be NULL */
+    GPtrArray *cells;       /* see every_step.c; can be NULL */
+    bool is_stored;         /* `file` is complete and comes from a result; set it before test_setup_load() */
     bool guesses_profile;
     GPtrArray *serving;        /* char*: the options that `serve` needs for such a run */
     struct tree_node *tree;    /* the scenario of the file, with the things that the program needs */

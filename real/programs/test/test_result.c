@@ -9,6 +9,7 @@
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/folder/folder.h"
 #include "models/base/units.h"
+#include "real/programs/report/report.h"
 #include "real/programs/verdict/verdict.h"
 #include "sim/scenario/profile.h"
 
@@ -32,7 +33,8 @@ struct summary {
     guint runs, standard, outcomes[TEST_RUN_ROWS]; /* the last ones: of the search */
     guint touched;                                 /* runs in which a fault has reached the program */
     guint faulty;                                  /* runs that have faults */
-    bool soaked;
+    guint missed;                                  /* cells and replays whose fault has missed its step */
+    bool needs_no_fault;
 };
 
 /* ---- the program ---- */
@@ -244,7 +246,10 @@ static struct summary summary_new(const GPtrArray *records)
         summary.runs++;
         summary.standard += field(record, "name") != NULL;
         summary.outcomes[row - test_run_rows] += field(record, "name") == NULL;
-        summary.soaked |= field_is(record, "name", SOAK_NAME);
+        bool is_replay = field_is(record, "name", TEST_REPLAY_NAME);
+        summary.needs_no_fault |= field_is(record, "name", SOAK_NAME) || is_replay;
+        summary.missed += field_is(record, "missed", "true") && field_is(record, "outcome", TEST_RUN_UNTOUCHED) &&
+                          (is_replay || field(record, "step") != NULL);
         summary.faulty += field_count(record, "struck") > 0;
         summary.touched += row->outcome != OUTCOME_SKIPPED && field_count(record, "struck") > 0;
         if (row->outcome > OUTCOME_HELD)
@@ -289,7 +294,10 @@ static char *summary_gap(const struct summary *summary)
         return g_strdup("program.max-delay was not tested, because it needs a ledger with both 'want' and 'done'");
     if (field_count(summary->program, "only") == 1 && field_is(field_item(summary->program, "only", 0), "", "none"))
         return g_strdup("--only none tries no fault");
-    if (summary->touched == 0 && !(summary->soaked && summary->faulty == 0))
+    if (summary->missed > 0)
+        return g_strdup("a fault missed its step of the job, because the program's timing differs from the run in "
+                        "which crashq aimed it. After a change of the program, aim again with 'crashq test --only'");
+    if (summary->touched == 0 && !(summary->needs_no_fault && summary->faulty == 0))
         return g_strdup("no fault reached the program. Let it work for some seconds");
     for (guint i = 0; i < untested->len; i++)
         if (!g_ptr_array_find_with_equal_func(held, untested->pdata[i], g_str_equal, NULL) &&
@@ -323,6 +331,15 @@ static const struct finding *record_finding(const struct summary *summary, struc
     return first;
 }
 
+/* Such as "step-3-kill". The caller frees it. NULL: the record is no cell. */
+static char *cell_folder(struct json_object *record)
+{
+    char *name = g_strjoin("-", "step", field_text(record, "step.number"), field_text(record, "step.fault"), NULL);
+    if (field(record, "step") == NULL)
+        g_clear_pointer(&name, g_free);
+    return name != NULL ? g_strcanon(name, G_CSET_a_2_z G_CSET_DIGITS, '-') : NULL;
+}
+
 static void rows_json(struct json *json, const struct summary *summary)
 {
     json_open(json, "failures", '[');
@@ -338,6 +355,11 @@ static void rows_json(struct json *json, const struct summary *summary)
         json_copy(json, "problem", field(field_item(record, "problems", 0), "text"));
         json_bool(json, "accepted", finding != NULL && finding->outcome == OUTCOME_HELD);
         members_copy(json, record, "back lost twice scorecard");
+        g_autofree char *folder = cell_folder(record);
+        if (folder != NULL) {
+            json_string(json, "folder", folder);
+            members_copy(json, record, "step faults timing story");
+        }
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -356,7 +378,7 @@ static void findings_json(struct json *json, const char *key, const struct summa
         json_bool(json, "only_classic", finding->only_classic);
         json_string(json, "folder", finding->folder);
         texts_json(json, "names", finding->names, NULL);
-        members_copy(json, finding->reduced, "key problems faults queues apart second_run limits story");
+        members_copy(json, finding->reduced, "key problems faults queues apart second_run limits story timing");
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -457,14 +479,14 @@ static void decoded_write(FILE *to, const void *encoded)
 }
 
 /* A shard can come from anywhere, so its names must stay inside the folder. */
-static void files_add(GArray *files, GPtrArray *paths, const struct finding *finding)
+static void files_add(GArray *files, GPtrArray *paths, struct json_object *answer, const char *folder)
 {
-    struct json_object *stored = field(finding->reduced, "files");
+    struct json_object *stored = field(answer, "files");
     g_autoptr(GPtrArray) names = field_keys(stored, "");
-    for (guint i = 0; i < names->len && finding->folder != NULL; i++) {
+    for (guint i = 0; i < names->len && folder != NULL; i++) {
         if (strstr(names->pdata[i], "..") != NULL)
             continue;
-        g_ptr_array_add(paths, g_build_filename(finding->folder, names->pdata[i], NULL));
+        g_ptr_array_add(paths, g_build_filename(folder, names->pdata[i], NULL));
         struct result_file file = {.name = paths->pdata[paths->len - 1],
                                    .write = decoded_write,
                                    .content = field_text(field_member(stored, names->pdata[i]), "")};
@@ -482,8 +504,14 @@ static bool folder_write(const GPtrArray *records, const char *json, const struc
     const char *recipe = field_text_or_null(summary.program, "recipe");
     if (recipe != NULL)
         g_array_append_vals(files, &(struct result_file){.name = "broker.yaml", .text = recipe}, 1);
-    for (guint i = 0; i < summary.findings->len; i++)
-        files_add(files, paths, &g_array_index(summary.findings, struct finding, i));
+    for (guint i = 0; i < summary.findings->len; i++) {
+        const struct finding *finding = &g_array_index(summary.findings, struct finding, i);
+        files_add(files, paths, finding->reduced, finding->folder);
+    }
+    for (guint run = 0; run < records->len; run++) {
+        g_autofree char *folder = cell_folder(records->pdata[run]);
+        files_add(files, paths, records->pdata[run], folder);
+    }
     struct output_options output = request->output;
     output.quiet = true; /* a test replaces the result of the last one */
     bool written =

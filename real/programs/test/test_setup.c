@@ -113,6 +113,17 @@ static bool only_sort(struct test_setup *setup, char **ret_variant)
     return true;
 }
 
+static void defaults_put(struct test_setup *setup, uint32_t nodes)
+{
+    g_autofree char *name = command_name(setup->command), *count = g_strdup_printf("%u", nodes);
+    default_put(setup->tree, "name", name);
+    setup->guesses_profile = setup->definitions->len == 0 && tree_get(setup->tree, "profile") == NULL;
+    if (setup->guesses_profile)
+        default_put(setup->tree, "profile", TEST_SETUP_PROFILE);
+    default_put(section_of(setup->tree, "cluster"), "nodes", count);
+    default_put(section_of(setup->tree, "network"), "latency", LATENCY);
+}
+
 int test_setup_load(struct test_setup *setup)
 {
     const struct input_options *input = &setup->request->input;
@@ -128,21 +139,18 @@ int test_setup_load(struct test_setup *setup)
     g_autofree char *variant = NULL;
     if (!only_sort(setup, &variant))
         return EXIT_USAGE;
-    setup->tree = scenario_read_tree(setup->file, variant, input->sets, &problems, &io_error);
-    cli_problems_print(problems);
+    if (setup->tree == NULL) {
+        setup->tree = scenario_read_tree(setup->file, variant, input->sets, &problems, &io_error);
+        cli_problems_print(problems);
+    }
     if (setup->tree == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
     if (!project_load(setup))
         return EXIT_USAGE;
-    g_autofree char *name = command_name(setup->command), *count = g_strdup_printf("%u", nodes);
-    default_put(setup->tree, "name", name);
-    setup->guesses_profile = setup->definitions->len == 0 && tree_get(setup->tree, "profile") == NULL;
-    if (setup->guesses_profile)
-        default_put(setup->tree, "profile", TEST_SETUP_PROFILE);
     const struct tree_node *cluster = section_of(setup->tree, "cluster");
     bool has_nodes = cluster->kind != TREE_MAP || tree_get(cluster, "nodes") != NULL;
-    default_put(section_of(setup->tree, "cluster"), "nodes", count);
-    default_put(section_of(setup->tree, "network"), "latency", LATENCY);
+    if (!setup->is_stored)
+        defaults_put(setup, nodes);
     if (real_trial_is_wanted(setup->tree))
         return real_load(setup, has_nodes);
     const char *none[] = {NULL};
@@ -174,6 +182,7 @@ void test_setup_clear(struct test_setup *setup)
     g_clear_pointer(&setup->own_command, g_strfreev);
     g_clear_pointer(&setup->project, g_free);
     g_clear_pointer(&setup->shares, g_ptr_array_unref);
+    g_clear_pointer(&setup->cells, g_ptr_array_unref);
     g_clear_pointer(&setup->serving, g_ptr_array_unref);
     g_clear_pointer(&setup->definitions, g_ptr_array_unref);
 }

@@ -11,6 +11,7 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 
+#define EVENT_BYTES_MAX (32U << 20) /* more than the tracer's excerpts */
 #define AFTER_EXPECTATION "'crashq list measures' explains the measure."
 #define AFTER_BREACH "This is a bug in crashq, not in the program. Please report it with this run's folder."
 
@@ -24,6 +25,7 @@ struct test_run {
     struct tree_node *tree;
     struct survey *survey;
     struct run_story *story;
+    GByteArray *events;              /* the first ones; see struct event_bytes */
     const struct protocol *protocol; /* another one that the program has tried, or NULL */
     struct json json;                /* the answer; without a text until the run is judged */
 };
@@ -63,6 +65,9 @@ static void test_run_heard(void *context, const struct tracer_event *event, cons
     struct test_run *test_run = context;
     struct traffic_event traffic;
     run_story_hear(test_run->story, event, bytes);
+    if (test_run->events->len < EVENT_BYTES_MAX)
+        g_byte_array_append(g_byte_array_append(test_run->events, (const guint8 *)event, sizeof *event),
+                            (const guint8 *)bytes, event->bytes);
     if (event->kind != TRACER_EVENT_TRAFFIC)
         return;
     memcpy(&traffic, bytes, sizeof traffic);
@@ -222,7 +227,8 @@ static int test_run_judged(void *context, const struct experiment *experiment, i
         problems_json(&test_run->json, problems, verdict, test_run->learns);
     if (test_run->learns)
         survey_json(&test_run->json, test_run->survey, scenario);
-    if (problems->len > 0 || test_run->learns)
+    struct event_bytes events = {(const char *)test_run->events->data, test_run->events->len, 0};
+    if (job_steps_json(&test_run->json, scenario, events, test_run->learns) || problems->len > 0 || test_run->learns)
         evidence_json(test_run, experiment);
     json_close(&test_run->json, '}');
     return EXIT_HELD;
@@ -240,6 +246,7 @@ static int test_run_main(const void *parsed)
     struct test_run test_run = {.learns = options->learns,
                                 .tree = scenario_read_tree("-", NULL, NULL, &problems, &(bool){false}),
                                 .survey = survey_new(),
+                                .events = g_byte_array_new(),
                                 .story = run_story_new(STDERR_FILENO)};
     struct watcher watcher = {test_run_recorded,   test_run_published, test_run_missed,
                               test_run_recognised, test_run_noted,     test_run_heard,
@@ -261,6 +268,7 @@ static int test_run_main(const void *parsed)
     }
     g_clear_pointer(&test_run.tree, tree_free);
     survey_free(test_run.survey);
+    g_byte_array_unref(test_run.events);
     run_story_free(test_run.story);
     return fclose(answer) == 0 ? status : exit_worst(status, EXIT_IO);
 }

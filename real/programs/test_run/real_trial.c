@@ -32,6 +32,7 @@ struct run {
     GPtrArray *answers; /* char*: of the turns that have held */
     /* The present turn, as far as its events are read */
     size_t from, read;
+    int64_t began_ns; /* of the tracer */
     uint64_t transfers;
     bool is_over; /* nothing more is read */
     bool is_done; /* the last turn has ended, so the tree ends by itself */
@@ -260,7 +261,8 @@ static char *turn_answer(const struct run *run, const struct live_log *log, char
     if (run->learns)
         work_json(&json, run, &observed, &activity);
     run_story_judged(observed.story, verdict);
-    if (!run->shares && (problems->len > 0 || run->learns))
+    struct event_bytes events = {log->tracer_events + run->from, run->read - run->from, run->began_ns};
+    if (!run->shares && (job_steps_json(&json, scenario, events, run->learns) || problems->len > 0 || run->learns))
         evidence_json(&json, run, &observed, logs);
     json_close(&json, '}');
     bool counts = !run->shares || (g_str_equal(outcome, test_run_word(OUTCOME_HELD)) && log->limit[0] == '\0' &&
@@ -295,6 +297,7 @@ static bool run_goes_on(void *context, const struct live_log *log)
         run->read = tracer_event_at(log, at, &event, &note);
         if (event.kind == TRACER_EVENT_TOLD && note.kind == NOTE_BEGINS) {
             run->from = at;
+            run->began_ns = event.time_ns;
             run->transfers = 0;
         } else if (event.kind == TRACER_EVENT_TOLD && note.kind == NOTE_ENDS) {
             turn_end(run, log, note.census);

@@ -17,7 +17,7 @@ static const struct key disconnect_keys[] = {
 
 static bool disconnect_begin(struct simulator *sim, uint32_t fault, uint32_t actor)
 {
-    bool hit = sim->wires != NULL && wires_break(sim, actor, sim->scenario->faults[fault].seen_by);
+    bool hit = sim->wires != NULL && wires_break(sim, actor, &sim->scenario->faults[fault]);
     for (uint32_t slot = 0; slot < shape_slots(sim->shape, actor); slot++) {
         struct action action = {.kind = ACTION_BREAK, .connection = shape_connection_of(sim->shape, actor, slot)};
         for (unsigned end = 0; end < 2 && action.connection != SHAPE_NO_CONNECTION; end++) {
