@@ -90,7 +90,7 @@ static const char about[] =
     "A result from a real broker starts that broker again. Use --broker or --broker-dir to try the same scenario\n"
     "and seed on another broker or version; only the new run then determines the exit code.\n"
     "\n"
-    "With COMMAND, it runs your program again under the faults of a finding from 'crashq test' or 'crashq serve'.\n"
+    "With COMMAND, it runs your program again under the faults of a finding from 'crashq test'.\n"
     "Only the new run then determines the exit code.\n"
     "\n"
     "Exits with the original run's code. If the outcome differs, it exits with 1 after a failure, and 3 otherwise.";

@@ -11,7 +11,6 @@
 #include "commands/lab/replay/replay.h"
 #include "real/programs/report/report.h"
 #include "real/programs/test_run/test_run.h"
-#include "sim/scenario/yaml_tree.h"
 
 #define DEFINITIONS_OPTION "--definitions="
 #define HARMLESS_OPTIONS "\\A--((management-|tls-)?port|tls-cert|tls-key)="
@@ -74,42 +73,23 @@ static int setup_replay(struct test_setup *setup, struct json_object *stored)
     return status;
 }
 
-/* `serve` stores its scenario only in the reproducer. NULL: that is unusable, which reading the file then reports. */
-static struct tree_node *served_tree(const char *file)
-{
-    struct repro *repro = repro_load(file, &(int){0});
-    if (repro == NULL)
-        return NULL;
-    struct problems problems;
-    problems_init(&problems, file);
-    struct tree_node *tree = tree_read(repro->scenario, strlen(repro->scenario), (struct place){0, 1, 1}, &problems);
-    problems_clear(&problems);
-    repro_free(repro);
-    if (tree != NULL && tree->kind != TREE_MAP)
-        g_clear_pointer(&tree, tree_free);
-    return tree;
-}
-
 static int folder_replay(const char *directory, char **command, struct request request)
 {
-    if (!real_finding_is(directory) && !directory_has(directory, SERVED_PROGRAM_FILE)) {
-        cli_say(stderr,
-                "crashq: %s is not a result of 'crashq test' or 'crashq serve', so it has no program. Remove '--' and "
-                "the command\n",
-                directory);
+    bool is_served = directory_has(directory, SERVED_PROGRAM_FILE);
+    if (!real_finding_is(directory) && !(is_served && directory_has(directory, TEST_RUN_SCENARIO_FILE))) {
+        cli_say(stderr, "crashq: %s is not a result of 'crashq test'. %s\n", directory,
+                is_served ? "To run your program again, repeat the 'crashq serve' command"
+                          : "It has no program, so remove '--' and the command");
         return EXIT_USAGE;
     }
     g_autofree char *whole = g_canonicalize_filename(directory, NULL), *parent = g_path_get_dirname(whole);
     g_autofree char *folder = g_path_get_basename(whole);
-    bool is_served = !directory_has(directory, TEST_RUN_SCENARIO_FILE) &&
-                     (request.input.sets == NULL || *request.input.sets == NULL);
-    g_autofree char *file = g_build_filename(directory, is_served ? "repro.yaml" : TEST_RUN_SCENARIO_FILE, NULL);
+    g_autofree char *file = g_build_filename(directory, TEST_RUN_SCENARIO_FILE, NULL);
     g_autoptr(json_object) result = test_open(parent);
     g_autoptr(GPtrArray) files = request.input.files = g_ptr_array_new();
     g_ptr_array_add(files, file);
     struct test_setup setup = {
         .request = &request, .command = command, .is_stored = true, .serving = g_ptr_array_new_with_free_func(g_free)};
-    setup.tree = is_served ? served_tree(file) : NULL;
     int status = options_take(&setup, files, result, directory) ? test_setup_load(&setup) : EXIT_USAGE;
     if (status == EXIT_HELD)
         status = setup_replay(&setup, test_entry_of_folder(result, folder, &(guint){0}));

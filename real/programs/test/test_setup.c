@@ -139,10 +139,8 @@ int test_setup_load(struct test_setup *setup)
     g_autofree char *variant = NULL;
     if (!only_sort(setup, &variant))
         return EXIT_USAGE;
-    if (setup->tree == NULL) {
-        setup->tree = scenario_read_tree(setup->file, variant, input->sets, &problems, &io_error);
-        cli_problems_print(problems);
-    }
+    setup->tree = scenario_read_tree(setup->file, variant, input->sets, &problems, &io_error);
+    cli_problems_print(problems);
     if (setup->tree == NULL)
         return io_error ? EXIT_IO : EXIT_USAGE;
     if (!project_load(setup))

@@ -1,4 +1,4 @@
-# Functions that install the pinned client libraries into the folders python, recipes, rhea, node and jars of $cache.
+# Functions that install the pinned client libraries into the folders python, recipes, rhea, node, jobs and jars of $cache.
 # Usage: . libraries.bash
 programs=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 export cache=${XDG_CACHE_HOME:-$HOME/.cache}/crashq/programs
@@ -9,6 +9,7 @@ for_recipes() { pip_install "$programs/recipes/requirements.txt"; }
 npm_install() { cp "$1"/package{,-lock}.json . && npm ci --ignore-scripts --no-audit --no-fund --loglevel error; }
 for_rhea() { npm_install "$programs/recipes"; }
 for_node() { npm_install "$programs/node"; }
+for_jobs() { npm_install "$programs/../jobs" && pip_install "$programs/../jobs/requirements.txt"; }
 for_jars() {
   mvn -B -q -f "$programs/java/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory="$PWD"
 }
@@ -32,6 +33,7 @@ prepare_locked() {
 prepare_python() { prepare python "$programs/python/requirements.txt"; }
 prepare_recipes() { prepare recipes "$programs/recipes/requirements.txt"; }
 prepare_node() { prepare node "$programs/node/package-lock.json"; }
+prepare_jobs() { prepare jobs "$programs"/../jobs/{requirements.txt,package-lock.json}; }
 prepare_all() {
   "$programs/../../../setup" programs
   prepare_python

@@ -29,11 +29,10 @@ def test_a_finding_fails_until_the_program_is_fixed(crashq: Crashq) -> None:
     crashq("serve", "--virtual-time", "--discard-writes", "result/finding-1/scenario.yaml", *worker("forgets"), status=1)
 
 
-def test_a_result_of_serve_runs_again_and_a_simulation_does_not(crashq: Crashq) -> None:
+def test_only_a_result_of_test_takes_a_command(crashq: Crashq) -> None:
     scenario = crashq.write("shop.yaml", {**SCENARIO, "faults": [{"at": "3s", "disconnect": "program"}]})
     crashq("serve", "--virtual-time", scenario, "--set", "duration=30s", "--out", "served", *worker("forgets"), status=1)
-    crashq("replay", "served", *worker("forgets"), status=1)
-    crashq("replay", "served", *worker())
+    assert "repeat the 'crashq serve' command" in crashq("replay", "served", *worker(), status=2).stderr
     crashq("run", crashq.write("plain.yaml", {"duration": "1s", "queues": {"orders": {}}, "producers": SCENARIO["producers"]}), "--out", "run")
     assert "has no program" in crashq("replay", "run", *worker(), status=2).stderr
 

@@ -1,0 +1,56 @@
+"""`crashq test` with the programs of this folder. real_jobs installs their libraries."""
+
+import os
+import sys
+from typing import Any
+
+import libraries
+import pytest
+from crashq_plugin import Crashq
+
+PICKUP = "dies-at-pickup,stops-at-pickup,reset-at-pickup"
+
+
+@pytest.fixture(autouse=True)
+def environment(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PYTHONPATH", f"{os.environ['JOB_LIBRARIES']}:{libraries.FOLDER}")
+    monkeypatch.setenv("PYTHONDONTWRITEBYTECODE", "1")
+
+
+def run(crashq: Crashq, failures: str, *arguments: str, status: int) -> Any:
+    crashq("test", "--only", failures, "--out", "result", *arguments, status=status)
+    return crashq.result("result")["test"]
+
+
+def program(name: str, *words: str) -> list[str]:
+    return ["--", sys.executable, f"{libraries.FOLDER}/{name}.py", *words]
+
+
+@pytest.mark.parametrize(("library", "failure"), [("Celery", "dies-at-pickup"), ("Dramatiq", "reset-at-pickup"), ("RQ", "stops-at-pickup")])
+def test_a_standard_failure_finds_the_race_at_pickup(crashq: Crashq, library: str, failure: str) -> None:
+    test = run(crashq, failure, *libraries.arguments(library), status=1)
+    assert test["failures"][0]["scorecard"]["lost"] == 1
+    assert test["findings"][0]["problems"][0]["role"] == "work"
+    crashq("replay", "result", *libraries.arguments(library)[1:], status=1)
+
+
+@pytest.mark.parametrize("name", ["BullMQ", "pika"])
+def test_a_correct_worker_survives_each_fault_at_pickup(crashq: Crashq, name: str) -> None:
+    test = run(crashq, PICKUP, *(program("with_pika", "careful") if name == "pika" else libraries.arguments(name)), status=0)
+    assert [row["outcome"] for row in test["failures"]] == ["held"] * 3
+
+
+def test_a_reconnect_loop_is_no_recovery(crashq: Crashq) -> None:
+    test = run(crashq, "process-dies", "--broker", "redis", "--broker-dir", os.environ["VALKEY"], *program("relapse"), status=1)
+    assert test["findings"][0]["problems"][0]["mistake"] == "reconnect loop"
+
+
+def test_the_advice_names_a_deleted_queue(crashq: Crashq) -> None:
+    problem = run(crashq, "soak", *program("deleted_queue"), status=1)["findings"][0]["problems"][0]
+    assert (problem["key"], problem["mistake"]) == ("wanted_not_done", "unroutable")
+    assert "deleted" in problem["remedy"]
+
+
+@pytest.mark.parametrize(("signal", "status"), [("main", 1), ("all", 0)])
+def test_only_process_1_survives_its_own_sigkill(crashq: Crashq, signal: str, status: int) -> None:
+    run(crashq, "disconnect", "--set", f"program.roles.worker={{manager: kubernetes, signal: {signal}}}", *program("self_kill"), status=status)
