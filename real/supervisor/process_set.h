@@ -62,7 +62,7 @@ char **process_set_words(char *const *command, uint32_t part);
 /* NULL if `program` is NULL or has no role for this part. */
 const struct scenario_role *process_set_role(const struct scenario_program *program, uint32_t part);
 
-/* The first time after `after_ns` for which the scenario sets a fault of the program, or NS_NEVER. Owners hold the parts
+/* The first time after `after_ns` at which the scenario has a fault of the program, or NS_NEVER. Owners hold the parts
  * from that time until the fault has begun, so it hits exactly between two system calls. */
 int64_t process_set_fault_ns(const struct scenario *scenario, int64_t after_ns);
 

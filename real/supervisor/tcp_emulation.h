@@ -25,7 +25,7 @@ struct lane { /* from one host to another */
 struct wire_end {
     struct wire *wire;
     struct wire_end *peer;
-    struct lane *lane; /* to the peer */
+    struct lane *lane;     /* to the peer */
     uint32_t host, part;   /* `part`: of the process that has dialled, or 0 */
     union address address; /* of the program's socket */
     int socket;            /* the tracer's; -1: the host has forgotten the connection */

@@ -34,11 +34,11 @@ enum node_end { NODE_END_GONE, NODE_END_AWAITED, NODE_END_OPEN };
 struct wire {
     uint32_t generation;
     uint16_t node;
-    uint8_t node_end; /* enum node_end */
-    bool client;      /* from GUEST_OPEN to GUEST_END */
-    bool ending;      /* the news of its end is on the way to the client */
-    bool lost;        /* ... has arrived */
-    uint8_t seen_by;  /* enum scenario_seen_by: of a reset that has hit it */
+    uint8_t node_end;   /* enum node_end */
+    bool client;        /* from GUEST_OPEN to GUEST_END */
+    bool ending;        /* the news of its end is on the way to the client */
+    bool lost;          /* ... has arrived */
+    uint8_t seen_by;    /* enum scenario_seen_by: of a reset that has hit it */
     uint8_t role, copy; /* of its process, as in a selector: the bytes of the value of GUEST_OPEN */
     bool held, blocked;
     bool replaced;     /* it has failed, and the guest has opened another one for it */

@@ -167,7 +167,8 @@ static void plan_describe(struct json_object *answer, const struct test_setup *s
     answer_put(answer, "queues", queues_word(setup, traits, plan));
 }
 
-/* Takes the answer. At the real pace, a run neither repeats nor is cheap. A cell is already minimal. NULL: see test_setup_run(). */
+/* Takes the answer. At the real pace, a run neither repeats nor is cheap. A cell is already minimal. NULL: see
+ * test_setup_run(). */
 static struct json_object *answer_explain(struct test_setup *setup, const struct traits *traits, struct plan plan,
                                           struct json_object *answer)
 {

@@ -10,7 +10,8 @@
  *     ledger: done      before the worker's next system call
  *
  * A rerun takes the same course until its fault, so the times stay valid. Its `timing` shows whether it has:
- * the number of earlier actions, and the kind and age of the last one. No bytes of a transfer leave this file, apart from the names of commands. */
+ * the number of earlier actions, and the kind and age of the last one. No bytes of a transfer leave this file, apart
+ * from the names of commands. */
 #include "real/programs/test_run/internal.h"
 
 #include "models/base/units.h"

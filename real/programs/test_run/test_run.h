@@ -20,7 +20,7 @@
  *     kept_writes    --discard-writes has not worked
  *     held, untested the expectations that have held, and the others that have not failed
  *     survey         with --learn: see survey.c
- *     job            with --learn, if one has ended: the worker's `part`, the `count` of its steps, the first `steps` and
+ *     job            with --learn, if one has ended: the worker's `part`, the `count` of its steps, first `steps` and
  *                    the `pickup` among them. A step has its `text`, the time `at` for a fault in ns, and a `timing`
  *     timing         if a fault of the program has a fixed time: see job_steps.c. The run then has story and files
  *     and the numbers of numbers_json() in command_trial.c */
