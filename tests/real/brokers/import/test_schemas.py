@@ -38,14 +38,14 @@ def mappings(schema: dict[str, Any], part: dict[str, Any]) -> Iterator[dict[str,
     if "$ref" in part:
         _, section, name = part["$ref"].split("/")
         yield from mappings(schema, schema[section][name])
-    for inner in [*part.get("oneOf", []), *([part["items"]] if "items" in part else [])]:
+    for inner in [*part.get("oneOf", []), *part.get("allOf", []), *([part["items"]] if "items" in part else [])]:
         yield from mappings(schema, inner)
     yield part.get("properties", {})
 
 
 def test_each_way_to_mount_settings_in_compose_leaves_a_gate_open(crashq: Crashq) -> None:
     schema = json.loads(Path(os.environ["COMPOSE_SCHEMA"]).read_text())
-    properties = next(found for found in mappings(schema, next(iter(schema["properties"]["services"]["patternProperties"].values()))))
+    properties = {key: part for found in mappings(schema, schema["$defs"]["service"]) for key, part in found.items()}
     mounts = {key for key, part in properties.items() if any({"source", "target"} <= found.keys() for found in mappings(schema, part))}
     assert mounts >= {"volumes", "configs", "secrets"}
     for key, status in {"labels": 0, **dict.fromkeys(mounts, 3)}.items():

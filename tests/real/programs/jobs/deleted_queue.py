@@ -1,23 +1,25 @@
-"""Runs Dramatiq on RabbitMQ with publisher confirms, and deletes its queue after 15 s, as an operator might."""
+"""Sends and processes jobs with publisher confirms. Its queue is deleted for three seconds, as if by an operator."""
 
+import itertools
 import os
-import threading
 
 import common
-import dramatiq
 import pika
-from dramatiq.brokers.rabbitmq import RabbitmqBroker
 
-URL = os.environ["AMQP_URL"]
+DELETED = range(15, 18)  # the numbers of the jobs
 
-
-def delete_queue() -> None:
-    with pika.BlockingConnection(pika.URLParameters(URL)) as connection:
-        connection.channel().queue_delete("default")
-
-
-broker = RabbitmqBroker(url=URL, confirm_delivery=True, middleware=[])
-job = dramatiq.actor(common.job, broker=broker)
-dramatiq.Worker(broker, worker_threads=1).start()
-threading.Timer(15, delete_queue).start()
-common.send(job.send)
+connection = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"]))
+channel = connection.channel()
+channel.confirm_delivery()
+for number in itertools.count():
+    if number in DELETED:
+        channel.queue_delete("images")
+    else:
+        channel.queue_declare("images", durable=True)
+    channel.basic_publish("", "images", b"{}", pika.BasicProperties(message_id=str(number), delivery_mode=2))
+    common.record("want", str(number))
+    if number not in DELETED:
+        method, properties, _ = channel.basic_get("images")
+        common.job(properties.message_id)
+        channel.basic_ack(method.delivery_tag)
+    connection.sleep(1 if number < DELETED.stop else common.SEND_PERIOD_SECONDS)
