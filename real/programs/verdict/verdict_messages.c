@@ -362,6 +362,20 @@ enum symptom_cause messages_job_cause(const struct program_verdict *verdict, con
     return (publish->flags & IS_ASKED) == 0 ? CAUSE_UNCONFIRMED : CAUSE_UNKNOWN;
 }
 
+enum symptom_cause messages_cause_at(const struct program_verdict *verdict, int64_t time_ns)
+{
+    const int64_t near_ns = 20 * NS_PER_MS;
+    struct message only = {.producer = verdict->shape->guest};
+    for (guint sequence = 1; sequence < verdict->follow->messages->publishes->len; sequence++) {
+        if (ABS(publish_at(verdict, sequence)->time_ns - time_ns) > near_ns)
+            continue;
+        if (only.sequence != 0 || publish_at(verdict, sequence)->queue != UINT16_MAX)
+            return CAUSE_UNKNOWN;
+        only.sequence = sequence;
+    }
+    return only.sequence != 0 ? messages_job_cause(verdict, &only) : CAUSE_UNKNOWN;
+}
+
 /* A queue that was declared again has a name such as "orders#7", and one of several virtual hosts "HOST:orders". */
 bool queue_may_lose(const struct scenario *scenario, uint32_t queue)
 {

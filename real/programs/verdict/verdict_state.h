@@ -221,6 +221,8 @@ void messages_observed(struct program_verdict *verdict, const struct history_eve
 enum symptom messages_loss_cause(const struct program_verdict *verdict, const struct message *message);
 /* Why the job of a message that is gone was lost, if the message's own fate shows that. */
 enum symptom_cause messages_job_cause(const struct program_verdict *verdict, const struct message *message);
+/* The same without ids, if the only publish at this time was unroutable. */
+enum symptom_cause messages_cause_at(const struct program_verdict *verdict, int64_t time_ns);
 void messages_loss_add(struct program_verdict *verdict, enum symptom cause, const struct message *message);
 bool queue_may_lose(const struct scenario *scenario, uint32_t queue);
 void messages_end(struct program_verdict *verdict);

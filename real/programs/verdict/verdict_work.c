@@ -361,7 +361,7 @@ static void unfinished_judge(struct program_verdict *verdict)
 static enum symptom_cause open_cause(const struct program_verdict *verdict, const struct work_item *work, bool matched)
 {
     if (work->example.sequence == 0)
-        return matched ? CAUSE_UNPUBLISHED : CAUSE_UNKNOWN;
+        return matched ? CAUSE_UNPUBLISHED : messages_cause_at(verdict, work->job.wanted_ns);
     bool was_delivered = (fate_find(verdict->follow->book, &work->example)->flags & FATE_DELIVERED) != 0;
     return was_delivered ? CAUSE_UNKNOWN : messages_job_cause(verdict, &work->example);
 }

@@ -13,7 +13,7 @@ QUEUE = {"name": "orders", "vhost": "/", "durable": True, "arguments": {"x-queue
 DEFINITIONS = {"rabbitmq_version": "4.2.5", "vhosts": [{"name": "/"}], "queues": [QUEUE]}
 # With the value `false`, these keys change the membership or the source of the definitions.
 RISKY = {"cluster_formation.node_cleanup.only_log_warning", "cluster_formation.node_type", "cluster_formation.registration.enabled",
-         "definitions.https.url", "definitions.import_backend"}
+         "definitions.import_backend"}
 SET_THE_NODES = {"cluster_formation.classic_config.nodes.1", "cluster_formation.target_cluster_size_hint"}
 
 

@@ -1,7 +1,11 @@
-"""Sends and processes jobs with publisher confirms. Its queue is deleted for three seconds, as if by an operator."""
+"""Sends and processes jobs with publisher confirms. Its queue is deleted for three seconds, as if by an operator.
+
+With the argument `anonymous`, its messages do not show the ids of the jobs.
+"""
 
 import itertools
 import os
+import sys
 
 import common
 import pika
@@ -16,10 +20,10 @@ for number in itertools.count():
         channel.queue_delete("images")
     else:
         channel.queue_declare("images", durable=True)
-    channel.basic_publish("", "images", b"{}", pika.BasicProperties(message_id=str(number), delivery_mode=2))
+    channel.basic_publish("", "images", os.urandom(8).hex(), pika.BasicProperties(message_id=None if "anonymous" in sys.argv else str(number), delivery_mode=2))
     common.record("want", str(number))
     if number not in DELETED:
-        method, properties, _ = channel.basic_get("images")
-        common.job(properties.message_id)
+        method, _, _ = channel.basic_get("images")
+        common.job(str(number))
         channel.basic_ack(method.delivery_tag)
     connection.sleep(1 if number < DELETED.stop else common.SEND_PERIOD_SECONDS)

@@ -45,8 +45,9 @@ def test_a_reconnect_loop_is_no_recovery(crashq: Crashq) -> None:
     assert test["findings"][0]["problems"][0]["mistake"] == "reconnect loop"
 
 
-def test_the_advice_names_a_deleted_queue(crashq: Crashq) -> None:
-    problem = run(crashq, "soak", *program("deleted_queue"), status=1)["findings"][0]["problems"][0]
+@pytest.mark.parametrize("messages", ["named", "anonymous"])
+def test_the_advice_names_a_deleted_queue(crashq: Crashq, messages: str) -> None:
+    problem = run(crashq, "soak", *program("deleted_queue", messages), status=1)["findings"][0]["problems"][0]
     assert (problem["key"], problem["mistake"]) == ("wanted_not_done", "unroutable")
     assert "deleted" in problem["remedy"]
 
