@@ -21,9 +21,9 @@ for number in itertools.count():
     else:
         channel.queue_declare("images", durable=True)
     channel.basic_publish("", "images", os.urandom(8).hex(), pika.BasicProperties(message_id=None if "anonymous" in sys.argv else str(number), delivery_mode=2))
-    common.record("want", str(number))
+    print("sent", number, flush=True)
     if number not in DELETED:
         method, _, _ = channel.basic_get("images")
-        common.job(str(number))
+        print("got", number, flush=True)
         channel.basic_ack(method.delivery_tag)
     connection.sleep(1 if number < DELETED.stop else common.SEND_PERIOD_SECONDS)

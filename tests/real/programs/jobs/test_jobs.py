@@ -47,7 +47,8 @@ def test_a_reconnect_loop_is_no_recovery(crashq: Crashq) -> None:
 
 @pytest.mark.parametrize("messages", ["named", "anonymous"])
 def test_the_advice_names_a_deleted_queue(crashq: Crashq, messages: str) -> None:
-    problem = run(crashq, "soak", *program("deleted_queue", messages), status=1)["findings"][0]["problems"][0]
+    ledger = "--ledger", r"want=sent (\d+)", "--ledger", r"done=got (\d+)"
+    problem = run(crashq, "soak", *ledger, *program("deleted_queue", messages), status=1)["findings"][0]["problems"][0]
     assert (problem["key"], problem["mistake"]) == ("wanted_not_done", "unroutable")
     assert "deleted" in problem["remedy"]
 
