@@ -23,7 +23,7 @@ static char *names_of(const char *bytes, size_t count)
 
 #define names_are(bytes, expected)                                                                                     \
     do {                                                                                                               \
-        g_autofree char *names = names_of(bytes, sizeof bytes - 1);                                                    \
+        g_autofree char *names = names_of(bytes, sizeof(bytes) - 1);                                                   \
         assert_string_equal(names, expected);                                                                          \
     } while (0)
 
