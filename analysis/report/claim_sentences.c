@@ -594,9 +594,9 @@ void run_groups_note_add(struct report *report, const struct compared_entries *c
     struct json_object *timeout = separating_timeout(entry_of(&writer, entry_at(entries, 0)), writer.row);
     /* The rerun changed the key in all groups of clients. */
     g_auto(GStrv) parts = g_regex_split_simple("^(?:producers|consumers)\\.[^.]+\\.", field_text(timeout, "key"), 0, 0);
-    report_labelled(report, BLOCK_ANSWER, "note", "%c%s. The gap closed in a rerun with '%s: %s'.",
-                    g_ascii_toupper(*sentence), sentence + 1,
-                    g_strv_length(parts) == 2 ? parts[1] : field_text(timeout, "key"), field_text(timeout, "tried"));
+    report_labelled(report, BLOCK_ANSWER, "note", "%c%s. '%s: %s' closes the gap.", g_ascii_toupper(*sentence),
+                    sentence + 1, g_strv_length(parts) == 2 ? parts[1] : field_text(timeout, "key"),
+                    field_text(timeout, "tried"));
 }
 
 struct compared_entries compared_entries_read(const GPtrArray *entries)
