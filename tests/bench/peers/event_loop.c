@@ -1,5 +1,5 @@
-/* The least work that a simulator can do for work/busy-quorum.yaml: a binary heap, the same events for each message, and
- * the same random delays. It has no faults, state machines or checks. Usage: event_loop SECONDS */
+/* The least work that a simulator can do for work/busy-quorum.yaml: a binary heap, the same events for each message,
+ * and the same random delays. It has no faults, state machines or checks. Usage: event_loop SECONDS */
 #include <math.h>
 #include <stdint.h>
 #include <stdio.h>
