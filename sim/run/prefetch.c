@@ -1,5 +1,5 @@
 /* Loads the state that the next event needs into the cache, while the current event runs (sim/world/large_world.h).
- * Idle heartbeats gain most: each one touches a connection that has long been unused, and does little else. */
+ * An idle heartbeat, for example, touches a connection that has long been unused, and does little else. */
 #include "sim/run/prefetch.h"
 
 #include "sim/run/detectors.h"
