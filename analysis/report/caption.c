@@ -58,7 +58,7 @@ static GArray *claims_about(struct grid grid, GPtrArray *paths)
     return claims;
 }
 
-/* The sentences name variants and settings as the legend and the axes do. `in_page` omits those of the summary. */
+/* The sentences name variants and settings as the legend and the axes do. `in_page` omits the summary's claims. */
 static void plotted_claims_add(struct report *report, const struct drawing *drawing, const struct results *results,
                                GPtrArray *paths, bool in_page)
 {

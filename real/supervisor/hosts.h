@@ -33,7 +33,7 @@ void host_pause(uint32_t host, bool paused);
 void host_power(uint32_t host, bool on);
 /* Each later child of the calling thread is the main process of this part of a process set; 0: of none. */
 void host_part_enter(uint32_t part);
-/* As supervisor_hold(), for all parts. The time is that of the hub's CLOCK_MONOTONIC. */
+/* As supervisor_hold(), for all parts. The time is on the hub's CLOCK_MONOTONIC. */
 void host_parts_hold(int64_t time_ns);
 /* Sends a signal to parts of the process set on this host. */
 struct process_set_state host_parts_signal(uint32_t host, struct process_set_signal signal);

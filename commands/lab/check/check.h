@@ -64,7 +64,7 @@ struct trace_source counterexample_source(struct world_shape *shape, const struc
 
 /* ---- own_faults.c ---- */
 
-/* After a violation, looks for one without faults, or with the scenario's own. `options` are those of the check. */
+/* After a violation, looks for one without faults, or with the scenario's own. It uses the check's `options`. */
 void own_faults_prefer(struct checked *checked, struct check_options options);
 /* A bit for the kind of fault in this action; 0: it has none. */
 unsigned action_faults(const struct world_shape *shape, const struct action *action);
