@@ -54,6 +54,11 @@ struct tree_node *source_read(const char *bytes, gsize length, const char *const
         problem_add(problems, start, "the file is empty: a scenario needs at least queues and producers");
     if (!root || root->kind != TREE_MAP)
         return root;
+    if (tree_get(root, "scheduler") && tree_get(root, "scenario")) {
+        problem_add(problems, start, "this file is a reproducer, not a scenario: give it to 'crashq replay'");
+        tree_free(root);
+        return NULL;
+    }
     format_translate_file(root, problems);
     uint32_t factor = scale_factor(root);
     for (uint32_t i = 0; sets && sets[i]; i++)
