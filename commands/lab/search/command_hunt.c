@@ -8,8 +8,8 @@
 #include "analysis/result/result.h"
 #include "analysis/text/real_support.h"
 #include "commands/cli/cli.h"
-#include "commands/study/folder/folder.h"
 #include "commands/lab/search/internal.h"
+#include "commands/study/folder/folder.h"
 #include "commands/study/shards/shards.h"
 #include "commands/study/trace/trace.h"
 #include "models/base/digest.h"
@@ -203,7 +203,9 @@ static void story_of_group_add(struct report *report, const struct hunt *hunt, c
     } else if (run.scenario != NULL && *failures != '\0' &&
                (!of_swarm || result_outcome(subject.result) == OUTCOME_FAILED)) {
         report_add(report, BLOCK_SECTION, "The reduced scenario");
-        report_add(report, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced. %s", group->first, failures);
+        *failures = g_ascii_tolower(*failures); /* it names the seed of the reduced scenario, which can be another */
+        report_add(report, BLOCK_TEXT, "Seed %" G_GUINT64_FORMAT " was reduced to a shorter scenario. In it, %s",
+                   group->first, failures);
         if (of_swarm)
             drawn_keys_add(report, directory, hunt->swarm->fixed);
         failure_stories_add(&subject, run.scenario, "");
@@ -271,11 +273,10 @@ static void hunt_print(const struct hunt *hunt, const char *json, double runs_pe
         story_of_group_add(report, hunt, reduced);
     if (request->shards.merged == NULL && !request->shards.slurm && !hunt_is_real(hunt))
         report_labelled(report, BLOCK_TEXT, "speed", "%.1f runs per second and core",
-                         runs_per_s / (request->jobs != 0 ? request->jobs : g_get_num_processors()))
+                        runs_per_s / (request->jobs != 0 ? request->jobs : g_get_num_processors()))
             ->detail = true;
     if (hunt->for_ns > 0)
-        report_labelled(report, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for",
-                         hunt->runs);
+        report_labelled(report, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for", hunt->runs);
     written_add(report, hunt);
     for (guint i = 0; i < hunt->groups->len; i++)
         finding_add(report, hunt, &g_array_index(hunt->groups, struct group, i));
