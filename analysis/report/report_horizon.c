@@ -7,10 +7,22 @@
 #include "analysis/report/period_tables.h"
 #include "analysis/report/sections.h"
 #include "sim/scenario/evidence.h"
+#include "sim/scenario/loss_chance.h"
+#include "sim/scenario/path.h"
 
 static struct json_object *estimate_at(const struct subject *subject, guint index)
 {
     return field_item(subject->result, "estimates", index);
+}
+
+/* `tune` excludes the candidates that the real broker refuses. Only the tables and a note show them. */
+static struct json_object *eligible_at(const struct subject *subject, guint index)
+{
+    struct json_object *estimate;
+    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++)
+        if (field(estimate, "excluded") == NULL && index-- == 0)
+            break;
+    return estimate;
 }
 
 static bool is_single(const struct subject *subject)
@@ -65,7 +77,7 @@ static struct json_object *deciding_estimate(const struct subject *subject)
     guint64 winner;
     if (field_whole(subject->result, "winner", 0, G_MAXUINT, &winner))
         return estimate_at(subject, (guint)winner);
-    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++)
+    for (guint i = 0; (estimate = eligible_at(subject, i)) != NULL; i++)
         if (result_outcome(estimate) == result_outcome(subject->result))
             break;
     return estimate;
@@ -75,7 +87,7 @@ static void verdict_add(const struct subject *subject)
 {
     struct json_object *deciding = deciding_estimate(subject), *estimate, *expectation;
     guint all = 0, alike = 0, expectations = 0;
-    for (; (estimate = estimate_at(subject, all)) != NULL; all++) {
+    for (; (estimate = eligible_at(subject, all)) != NULL; all++) {
         alike += result_outcome(estimate) == result_outcome(subject->result);
         for (guint i = 0; (expectation = field_item(estimate, "expectations", i)) != NULL; i++, expectations++) {
             g_autofree char *words = expectation_words(estimate, expectation);
@@ -87,7 +99,10 @@ static void verdict_add(const struct subject *subject)
     expectation = deciding_expectation(deciding);
     g_autofree char *words = expectation_words(deciding, expectation);
     enum outcome_kind outcome = result_outcome(subject->result);
-    if (is_single(subject) && field(deciding, "no_figure") != NULL)
+    if (all == 0)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict",
+                        "no candidate qualifies: all are excluded. Try other values");
+    else if (is_single(subject) && field(deciding, "no_figure") != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "the period cannot be estimated");
     else if (is_single(subject) && expectation != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%s", words);
@@ -204,7 +219,7 @@ static void downtime_report(const struct subject *subject, struct json_object *e
 static struct json_object *extreme_estimate(const struct subject *subject, enum period_id row, double sign)
 {
     struct json_object *best = NULL, *estimate;
-    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++)
+    for (guint i = 0; (estimate = eligible_at(subject, i)) != NULL; i++)
         if (sign * period_number(estimate, row, "value") > fmax(-DBL_MAX, sign * period_number(best, row, "value")))
             best = estimate;
     return best;
@@ -233,8 +248,9 @@ static void winner_report(const struct subject *subject, struct json_object *win
     g_autofree char *name = estimate_words(winner);
     const char *goal = field_text_or_null(subject->result, "goal");
     const char *extreme = field_is(subject->result, "maximize", "true") ? "highest" : "lowest";
-    report_add(subject->report, BLOCK_ANSWER, "Choose %s: of those that pass, it has the %s %s%s.", name, extreme,
-               goal != NULL ? goal : "number of nodes",
+    bool by_bound = goal != NULL && path_names_equal(goal, EXPECT_LOSS_CHANCE_KEY);
+    report_add(subject->report, BLOCK_ANSWER, "Choose %s: of those that pass, it has the %s %s%s%s.", name, extreme,
+               by_bound ? "upper bound of " : "", goal != NULL ? goal : "number of nodes",
                g_strcmp0(goal, "availability") != 0 ? ", and among equals the highest availability" : "");
 }
 
@@ -260,7 +276,7 @@ static void provable_report(const struct subject *subject, struct json_object *e
 static struct json_object *open_report(const struct subject *subject)
 {
     struct json_object *estimate;
-    for (guint i = 0; (estimate = estimate_at(subject, i)) != NULL; i++) {
+    for (guint i = 0; (estimate = eligible_at(subject, i)) != NULL; i++) {
         struct json_object *expectation = deciding_expectation(estimate);
         if (field(estimate, "no_figure") != NULL)
             sentence_add(subject, estimate, "there is no estimate, because %s", field_text(estimate, "no_figure"));

@@ -16,12 +16,12 @@ enum { SHORT_TABLE_ROWS = 16, SHOWN_OF_EACH_OUTCOME = 4 /* in a longer table */ 
 
 /* ---- the conclusion ---- */
 
-static guint outcome_count(const struct subject *subject, const char *outcome)
+static guint candidates_count(const struct subject *subject, const char *key, const char *value)
 {
     struct json_object *candidate;
     guint count = 0;
     for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++)
-        count += field_is(candidate, "outcome", outcome);
+        count += field_is(candidate, key, value);
     return count;
 }
 
@@ -116,10 +116,9 @@ static void excluded_say(const struct subject *subject)
 {
     g_autoptr(GPtrArray) reasons = g_ptr_array_new();
     struct json_object *candidate;
-    guint count = 0;
+    guint count = candidates_count(subject, "excluded", "true");
     for (guint i = 0; (candidate = field_item(subject->result, "candidates", i)) != NULL; i++) {
         const char *reason = field_text(candidate, "reason");
-        count += field_is(candidate, "excluded", "true");
         if (field_is(candidate, "excluded", "true") &&
             !g_ptr_array_find_with_equal_func(reasons, reason, g_str_equal, NULL))
             g_ptr_array_add(reasons, (char *)reason);
@@ -171,17 +170,30 @@ static void rivals_say(const struct subject *subject, struct json_object *winner
 
 #define VERDICT(subject, ...) report_labelled((subject)->report, BLOCK_TEXT, "verdict", __VA_ARGS__)
 
+/* An excluded candidate is stored as failed, although it may have met the expectations. */
+static void no_winner_add(const struct subject *subject)
+{
+    guint count = field_count(subject->result, "candidates");
+    guint untested = candidates_count(subject, "outcome", "untested");
+    guint excluded = candidates_count(subject, "excluded", "true"), failed = count - untested - excluded;
+    g_autoptr(GString) text = g_string_new(NULL);
+    g_string_printf(text, "%u of %u failed", failed, count);
+    if (excluded > 0)
+        g_string_append_printf(text, ", %s%u %s excluded", untested > 0 ? "" : "and ", excluded,
+                               excluded > 1 ? "are" : "is");
+    if (untested > 0)
+        g_string_append_printf(text, ", and %u could not be tested", untested);
+    else
+        g_string_append_printf(text, ". Try other values%s", failed > 0 ? ", or relax the expectations" : "");
+    VERDICT(subject, "no candidate qualifies: %s", text->str);
+}
+
 static void verdict_add(const struct subject *subject, struct json_object *winner)
 {
-    guint count = field_count(subject->result, "candidates"), untested = outcome_count(subject, "untested");
     if (result_outcome(subject->result) == OUTCOME_BUG)
         VERDICT(subject, "an assertion in crashq failed in an untested candidate. Please report it");
-    else if (winner == NULL && untested > 0)
-        VERDICT(subject, "no candidate qualifies: %u of %u failed, and %u could not be tested", count - untested, count,
-                untested);
     else if (winner == NULL)
-        VERDICT(subject, "no candidate qualifies: %u of %u failed. Try other values, or relax the expectations", count,
-                count);
+        no_winner_add(subject);
     else if (field_number(winner, "expectations") > 0)
         VERDICT(subject, "the winner met all expectations on %s fresh seeds", field_text(subject->result, "runs"));
 }
