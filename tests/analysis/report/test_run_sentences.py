@@ -9,9 +9,9 @@ import re
 import statistics
 
 from generated_runs import FAILURES, scenario_of
+from sentences import apply, assert_rounded, number, numbers_of
 
 SCENARIOS = 30  # of each kind of failure
-UNITS = {"µs": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "%": 0.01, "": 1}
 TIME = r"[0-9.]+ (?:µs|ms|s|min)"
 SHARE = r"[0-9.]+ %"
 RUNS = r"(?:in (?P<hits>\d+) of (?P<runs>\d+) runs, )?"
@@ -28,14 +28,6 @@ VERBS = {"kill": "(?:was|were) killed", "power-off": "lost power", "stop": "(?:w
          "alarm": "raised a memory alarm"}
 STATES = {"being published": "publishing", "in a queue": "queued", "in a consumer's buffer": "buffered", "in work": "working",
           "waiting for a dependency": "calling", "waiting for a retry": "retrying"}
-
-
-def numbers_of(tree, path=""):
-    for key, value in tree.items():
-        if isinstance(value, dict):
-            yield from numbers_of(value, f"{path}{key}.")
-        elif isinstance(value, int | float):
-            yield path + key, value
 
 
 class Run:
@@ -75,18 +67,6 @@ class Run:
 
 def action_of(fault):
     return next(action for action in VERBS if action in fault)
-
-
-def number(text):
-    digits, unit = re.fullmatch(r"([0-9.]+) ?(.*)", text).groups()
-    return float(digits) * UNITS[unit]
-
-
-def assert_rounded(text, value, digits=0.5):
-    """The text is off by at most so many of its last digit, and has at least two significant digits."""
-    shown, unit = re.fullmatch(r"([0-9.]+) ?(.*)", text).groups()
-    last = max(10.0 ** -len(shown.partition(".")[2]), 10.0 ** (math.floor(math.log10(float(shown))) - 1) if float(shown) > 0 else 0)
-    assert abs(number(text) - value) <= 1.001 * digits * last * UNITS[unit], f"{text} is not {value}"
 
 
 # ---- causes ----
@@ -154,14 +134,6 @@ CAUSES = {
     remains: rf"; (?:in seed (?P<seed>\d+), )?an outage of (?P<time>{TIME}) remains without the faults",
     coincides: r" in a run in which (?P<faults>.*)",
 }
-
-
-def apply(templates, run, text, *arguments):
-    for check, pattern in templates.items():
-        if match := re.fullmatch(pattern, text):
-            run.used.add(check)
-            return check(run, match, *arguments)
-    raise AssertionError(f"'{text}' fits no template")
 
 
 # ---- what happened ----

@@ -1,0 +1,180 @@
+"""Hunts in generated scenarios, and tests what each sentence of the summary claims against an ordinary run of each seed. The scenarios of
+a swarm are not stored, so its sentences are compared with its result."""
+import functools
+import re
+
+import yaml
+from generated_searches import pick, to_hunt
+from sentences import assert_rounded, assert_sentences_are_true, numbers_of
+
+# The key in the result of a swarm, and a measure of a run minus other measures.
+HARMS = {
+    "confirmed messages were lost": ("lost", "messages.lost"),
+    "messages were lost after a delivery": ("lost_after_delivery", "messages.unprocessed", "messages.discarded", "messages.in_progress"),
+    "messages were sent and never delivered": ("undelivered", "messages.missing", "messages.lost"),
+    "undelivered messages were expired, dropped or purged": ("expired", "messages.expired"),
+    "messages were discarded after a delivery": ("discarded", "messages.discarded"),
+    "messages were delivered and never finished": ("unfinished", "messages.delivered", "messages.consumed", "messages.unprocessed"),
+    "messages were left in a queue at the end": ("kept", "messages.kept"),
+    "publishes were rejected": ("rejected", "messages.rejected"),
+    "publishes were never answered": ("unanswered", "messages.unanswered"),
+    "duplicates were processed": ("duplicated", "messages.duplicated"),
+    "publishing had outages": ("publish_outage", "outage.publish.longest"),
+    "delivery had outages": ("delivery_outage", "outage.delivery.longest"),
+    "a queue had unnoticed downtime": ("downtime", "system.downtime"),
+}
+SHARE = r"(?P<hits>\d+) of (?P<seeds>\d+) seeds"
+
+
+class Hunt:
+    def __init__(self, crashq, rng):
+        self.crashq, self.scenario, self.used = crashq, to_hunt(rng), set()
+        self.seeds, self.is_swarm = pick(rng, 1, 5, 20), rng.random() < 0.15
+        swarm = ["--swarm", "--check-every", 4] if self.is_swarm else []
+        self.stdout = crashq("hunt", crashq.write("s.yaml", self.scenario), "--runs", self.seeds, *swarm, "--jobs", 1, "--out", "result", "--force",
+                             status=(0, 1, 3)).stdout
+        self.result = crashq.result("result")
+
+    @functools.cached_property
+    def runs(self):
+        return [self.run("s.yaml", "--seed", self.scenario["seed"] + index) for index in range(self.seeds)]
+
+    @property
+    def reduced_folder(self):
+        return re.search(r"crashq trace (\S+)", self.stdout)[1]
+
+    def run(self, *arguments):
+        self.crashq("run", *arguments, "--out", "run", "--force", status=(0, 1, 3))
+        return self.crashq.result("run")
+
+    def assert_share(self, match, hits):
+        assert (int(match["hits"]), int(match["seeds"])) == (hits, self.seeds)
+
+
+def faults_of(run):
+    """Whether each fault of the scenario occurred."""
+    return {fault["fault"]: fault["in_runs"] > 0 for fault in run["struck"].get("faults", [])}
+
+
+def counts_for_bound(run):
+    return all(faults_of(run).values()) and all(expectation["tested"] for expectation in run["expectations"])
+
+
+def setting(scenario, path):
+    return functools.reduce(lambda tree, key: (tree or {}).get(key), path.split("."), scenario)
+
+
+def failures(hunt, match):
+    causes = match["causes"].replace(" and ", ", ").split(", ") if match["causes"] else []
+    if hunt.is_swarm:
+        hunt.assert_share(match, sum(cause["seeds"] for cause in hunt.result["causes"] if cause["cause"] in causes))
+        return
+    failed = [run for run in hunt.runs if run["verdict"] == "violated"]
+    hunt.assert_share(match, len(failed))
+    assert bool(causes) == bool(failed)
+    for cause in causes:
+        text, kind = re.fullmatch(r"(.*) failed (?:after (\S+)|without a fault)", cause).groups()
+        assert any(any(one["text"] == text and not one["held"] for one in run["expectations"]) and
+                   (kind is None or any(name.startswith(kind) and occurred for name, occurred in faults_of(run).items())) for run in failed)
+
+
+def never_occurred(hunt, match):
+    assert hunt.is_swarm or not any(faults_of(run)[match["fault"]] for run in hunt.runs)
+
+
+def harm(hunt, match):
+    _, whole, *parts = HARMS[match["harm"]]
+    runs = [dict(numbers_of(run)) for run in hunt.runs]
+    hunt.assert_share(match, sum(run[whole] > sum(run[part] for part in parts) for run in runs))
+
+
+def only_tested(hunt, match):
+    """A run that passes has tested everything. After a failure or a missing fault, a run does not say whether it tested the guarantees."""
+    passed = sum(run["verdict"] == "held" for run in hunt.runs)
+    decided = sum(all(expectation["tested"] for expectation in run["expectations"]) for run in hunt.runs)
+    assert passed <= int(match["hits"]) <= decided and int(match["hits"]) < int(match["seeds"]) == hunt.seeds
+
+
+def bound(hunt, match):
+    """The exact binomial bound, from the runs that had every fault."""
+    counted = sum(map(counts_for_bound, hunt.runs))
+    assert all(run["verdict"] != "violated" for run in hunt.runs) and int(match["runs"] or counted) == counted
+    assert_rounded(match["chance"], 1 - 0.05 ** (1 / counted), 1)
+    assert (match["kind"] == " without faults") == (not hunt.scenario["faults"])
+    assert match["kind"] or counted == hunt.seeds
+
+
+def faults_occurred(hunt, match):
+    if hunt.is_swarm:
+        assert int(match["hits"] or match["seeds"]) == hunt.result["struck"]["in_runs"]
+        return
+    assert int(match["hits"] or match["seeds"]) == sum(any(faults_of(run).values()) for run in hunt.runs) and int(match["seeds"]) == hunt.seeds
+    if match["rarest"]:
+        assert int(match["rare"]) == sum(faults_of(run)[match["rarest"]] for run in hunt.runs)
+    if match["counted"] or match["others"]:
+        assert sum(map(counts_for_bound, hunt.runs)) == int(match["counted"] or hunt.seeds - int(match["others"]))
+
+
+def idle(hunt, match):
+    assert hunt.is_swarm or int(match["hits"] or 1) == sum(run["idle"]["queue_count"] for run in hunt.runs)
+
+
+def reduced(hunt, match):
+    """The reduced scenario fails as the sentence says."""
+    cause = next(cause for cause in hunt.result["causes"] if cause["first"] == int(match["first"]))
+    run = hunt.run(f"{hunt.reduced_folder}/scenario.yaml")
+    assert run["verdict"] == "violated" and run["seed"] == int(match["seed"]) and match["key"] in cause["cause"]
+
+
+def swarm_harm(hunt, match):
+    assert hunt.is_swarm
+    if match["harm"]:
+        hunt.assert_share(match, hunt.result["at_risk"]["runs_with_harm"][HARMS[match["harm"].lower()][0]])
+
+
+def swarm_checks(hunt, match):
+    checks = hunt.result["checks"]
+    assert [int(match[key]) for key in ("seeds", "states", "finished")] == [checks["seeds"], checks["states"], checks["with_a_round"]]
+    assert checks["with_a_round"] <= checks["seeds"] <= hunt.seeds // 4 + 1
+
+
+def generated_settings(hunt, match):
+    """The reduced scenario has them, and the user's file does not."""
+    reduced_one = yaml.safe_load((hunt.crashq.directory / hunt.reduced_folder / "scenario.yaml").read_text())
+    for path, value in re.findall(r"'(\S+): ([^']*)'", match["settings"]):
+        assert str(setting(reduced_one, path)) == value and setting(hunt.scenario, path) is None
+
+
+def checker_finding(hunt, match):
+    """test_check_sentences.py reads the sentences of a counterexample."""
+    firsts = [cause["first"] for cause in hunt.result["causes"] if cause["cause"].endswith("in the model checker")]
+    assert firsts and int(match["seed"] or firsts[0]) in firsts
+
+
+def heading(hunt, _):
+    assert hunt.result["causes"]
+
+
+TEMPLATES = {
+    failures: rf"{SHARE} failed(?:: (?P<causes>.*))?",
+    never_occurred: r"the fault '(?P<fault>\S+)' never occurred\. 'crashq run' shows why",
+    harm: rf"(?P<harm>{'|'.join(HARMS)}) in {SHARE}",
+    only_tested: rf"only {SHARE} tested all guarantees and expectations",
+    bound: r"(?:it takes more than (?P<runs>\d+) runs? to rule out a failure: its chance|with 95 % confidence, the chance of a failure) in a run"
+           r"(?P<kind> without faults| with a fault| with all its faults)? (?:could still be|is below) (?P<chance>[0-9.]+ %)",
+    faults_occurred: r"a fault occurred in (?:all|only (?P<hits>\d+) of) (?P<seeds>\d+) runs(?:, and '(?P<rarest>\S+)' in (?P<rare>\d+))?"
+                     r"(?:\. Confidence bounds (?:leave out the other (?P<others>\d+)|"
+                     r"use only the complete runs that had every fault(?:, and that tested 'expect')?: (?P<counted>\d+)))?",
+    idle: r"this test says little about losses: queue q had no messages waiting when a fault occurred(?: \(in (?P<hits>\d+) of \d+ runs\))?",
+    reduced: r"seed (?P<first>\d+) was reduced to a shorter scenario\. In it, seed (?P<seed>\d+) failed \((?P<key>[^:]*):.*",
+    swarm_harm: r"a swarm also generates unsafe settings, so a seed fails only if it violates a guarantee or an expectation"
+                rf"(?:\. (?P<harm>.*) in {SHARE})?",
+    swarm_checks: r"(?P<seeds>\d+) seeds? also model-checked a small scenario\. They explored (?P<states>\d+) states, and (?P<finished>\d+) finished a round",
+    generated_settings: r"the reduced scenario keeps the generated settings? (?P<settings>.*)\. If your system has other values, add them to your file",
+    checker_finding: r"seed (?P<seed>\d+): \S+ broken in the model checker\. Expected: .*|(?:expected|seen): .*|.* breaks after \d+ actions.*",
+    heading: r"seeds that did not pass, by their cause:|trace of message \S+ in seed \d+",
+}
+
+
+def test_each_sentence_is_true_of_its_hunt(crashq):
+    assert_sentences_are_true(crashq, Hunt, 100, TEMPLATES)
