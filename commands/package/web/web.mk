@@ -34,9 +34,9 @@ $(WEB_OBJ): $(WEB_BUILD)/%.o: %.c
 	$(if $(filter 1,$(V)),,@echo "  CC    $<"; )$(WEB_CC) $(WEB_OPT) -c $< -o $@
 
 # GLib calls functions through pointers of other types, which WebAssembly allows only with EMULATE_FUNCTION_POINTER_CASTS.
+# The objects are in no archive, where wasm-ld 19 would take a static function for the definition of a global one with the same name.
 $(WEB_BUILD)/crashq.js: $(WEB_OBJ) $(WEB_DATA) commands/package/web/imports.js commands/package/web/web.mk
-	@rm -f $(@D)/crashq.a && emar qcs $(@D)/crashq.a $(WEB_OBJ)
-	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )emcc -O1 -o $@ $(filter %/jobs_web.o,$^) $(@D)/crashq.a \
+	$(if $(filter 1,$(V)),,@echo "  LINK  $@"; )emcc -O1 -o $@ $(WEB_OBJ) \
 	  $(patsubst %,$(WEB_LIBRARIES)/%.a,glib pcre2 gsl json yaml) $(WEB_DATA:%=--embed-file %) \
 	  --js-library commands/package/web/imports.js -sERROR_ON_UNDEFINED_SYMBOLS -sEMULATE_FUNCTION_POINTER_CASTS -sWASM_BIGINT \
 	  -sMODULARIZE -sEXPORT_NAME=Crashq -sENVIRONMENT=worker -sINVOKE_RUN=0 -sEXIT_RUNTIME -sEXPORTED_RUNTIME_METHODS=FS,callMain \
