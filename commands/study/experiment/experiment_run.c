@@ -323,6 +323,8 @@ GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, c
         seeds = series_extend(&series, seeds, wanted, runner);
         if (seeds < wanted || options->precision <= 0)
             break;
+        for (guint i = 0; i < experiments->len; i++) /* this finds the measure that decides each short name */
+            experiment_judge(experiments->pdata[i]);
         struct estimate_widest widest = estimate_widest(experiments);
         if (widest.share > options->precision)
             wanted = seeds_wanted(seeds, widest.share / options->precision, options->runs);
