@@ -1,6 +1,6 @@
 name: The task was finished, its acknowledgement failed, and it ran again. How often does this happen?
 description: >
-  Once forevery task that the workers hold when the broker's machine dies. They finish those tasks, but the broker never
+  Once for every task that the workers hold when the broker's machine dies. They finish those tasks, but the broker never
   receives the acknowledgements, so it redelivers them. With 10 workers, that is 100 tasks at a prefetch of 10, and
   about 11 at a prefetch of 1. Having each worker remember its finished tasks barely helps (89), because most
   redeliveries go to a different worker.
