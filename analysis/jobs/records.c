@@ -289,6 +289,7 @@ static inline struct job_record *job_new(struct job_records *records, uint32_t s
 /* Its deliveries must be gone. */
 static inline void job_free(struct job_records *records, struct job_record *job)
 {
+    CHECK(job->parts != NULL);
     for (struct job_part *part = job->parts, *next_part; part != NULL; part = next_part) {
         next_part = part->next;
         for (struct job_message *message = &part->messages, *next; message != NULL; message = next) {

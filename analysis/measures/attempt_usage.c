@@ -2,6 +2,7 @@
 #include "analysis/measures/attempt_usage.h"
 
 #include "analysis/measures/measures_parts.h"
+#include "models/base/check.h"
 
 #define SATURATED 0.95
 
@@ -91,6 +92,14 @@ static struct usage *group_of(const struct recorder *recorder, uint32_t actor)
     return group != NULL ? &recorder->usage->groups[group - recorder->scenario->consumers] : NULL;
 }
 
+/* The sums of the worker's group in the current window. */
+static double *worker_sums(const struct recorder *recorder, uint32_t actor)
+{
+    struct usage *group = group_of(recorder, actor);
+    CHECK(group != NULL);
+    return group->sums[recorder->usage->window];
+}
+
 static void worker_set(const struct recorder *recorder, uint32_t actor, unsigned bits, int64_t now_ns)
 {
     struct usage *group = group_of(recorder, actor);
@@ -112,7 +121,7 @@ static bool is_repeated(const struct recorder *recorder, const struct transition
 
 static void transition_count(const struct recorder *recorder, const struct transition *transition, int64_t now_ns)
 {
-    double *sums = group_of(recorder, transition->actor)->sums[recorder->usage->window];
+    double *sums = worker_sums(recorder, transition->actor);
     enum transition_kind kind = transition->kind;
     sums[USAGE_BEGUN] += (kind == TRANSITION_START) - (kind == TRANSITION_POSTPONEMENT);
     if (kind == TRANSITION_START || kind == TRANSITION_BACKOFF) {
@@ -127,7 +136,7 @@ static void transition_count(const struct recorder *recorder, const struct trans
 
 static void attempt_count(const struct recorder *recorder, const struct history_event *event)
 {
-    double *sums = group_of(recorder, event->actor)->sums[recorder->usage->window];
+    double *sums = worker_sums(recorder, event->actor);
     enum attempt_outcome outcome = event->attempt->outcome;
     sums[USAGE_TIMED_OUT] += outcome == ATTEMPT_TIMED_OUT;
     sums[USAGE_CALL_FAILED] += outcome == ATTEMPT_CALL_FAILED;
