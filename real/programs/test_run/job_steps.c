@@ -244,7 +244,7 @@ static void send_add(GArray *steps, const struct job_log *log, const struct job_
     struct step *last = steps->len > 0 ? &g_array_index(steps, struct step, steps->len - 1) : NULL;
     struct step step = {
         .action = send, .commands = protocol_commands(send->bytes, send->count), .fault_ns = send->end_ns};
-    bool continues = *step.commands == '\0' && last != NULL && last->commands != NULL && *last->commands != '\0' &&
+    bool continues = *step.commands == '\0' && steps->len > 0 && last->commands != NULL && *last->commands != '\0' &&
                      last->action == action_before(log, send, true);
     if (continues) {
         last->action = send;
