@@ -4,11 +4,11 @@ HOT_SRC       := $(foreach folder,$(HOT),$(call SRC,$(folder)))
 COUNTING_OBJ  := $(HOT_SRC:%.c=$(BUILD)/tuned/%.counting)
 TUNED_OBJ     := $(HOT_SRC:%.c=$(BUILD)/tuned/%.o)
 COLD_ARCHIVES := $(filter-out $(foreach folder,$(HOT),$(call LIB,$(folder))),$(ARCHIVES))
-# Both compilations need the same flags, or the counts do not fit.
-TUNING        := -O3 --param inline-unit-growth=200 --param max-inline-insns-auto=100 --param large-function-growth=400
-# Functions that the training never calls are optimised as usual. The plain objects have all warnings, and two misfire across files.
-BY_PROFILE    := $(TUNING) -flto=auto -fprofile-use -fprofile-partial-training -Wno-missing-profile -Wno-maybe-uninitialized \
-	-Wno-stringop-overflow
+# Both compilations need the same flags, or the counts do not fit. The plain objects have all warnings, and two misfire with this much inlining.
+TUNING        := -O3 --param inline-unit-growth=200 --param max-inline-insns-auto=100 --param large-function-growth=400 \
+	-Wno-maybe-uninitialized -Wno-stringop-overflow
+# Functions that the training never calls are optimised as usual.
+BY_PROFILE    := $(TUNING) -flto=auto -fprofile-use -fprofile-partial-training -Wno-missing-profile
 
 $(COUNTING_OBJ): $(BUILD)/tuned/%.counting: %.c
 	@mkdir -p $(@D)
