@@ -591,7 +591,7 @@ void censoring_hope(struct recorder *recorder, struct censoring *all)
         availability_keep(all->best, recorder->traffic, recorder->scenario->queue_count + 1);
 }
 
-void recorder_doubt_return(struct recorder *recorder, uint32_t queue)
+void recorder_recovery_unseen(struct recorder *recorder, uint32_t queue)
 {
     struct censoring *censoring = censoring_of(&recorder->traffic[queue].censoring);
     censoring->outage[SIDE_PUBLISH] |= CENSORED_BY_LOAD_END;

@@ -79,21 +79,21 @@ static const char *name_of(const char *path)
 }
 
 /* The path of this measure for the queue of the expectation, if it has one. The caller frees it. */
-static char *path_beside(const struct scenario_expectation *expectation, const char *name)
+static char *sibling_path(const struct scenario_expectation *expectation, const char *name)
 {
     int length = g_str_has_prefix(name, "system.") ? 0 : (int)(name_of(expectation->path) - expectation->path);
     return g_strdup_printf("%.*s%s", length, expectation->path, name);
 }
 
-static struct measure measure_beside(const struct expect_query *query, const char *name)
+static struct measure sibling_measure(const struct expect_query *query, const char *name)
 {
-    g_autofree char *path = path_beside(query->expectation, name);
+    g_autofree char *path = sibling_path(query->expectation, name);
     return measures_get(query->run, path);
 }
 
-static double value_beside(const void *query, const char *name)
+static double sibling_value(const void *query, const char *name)
 {
-    return measure_beside(query, name).value;
+    return sibling_measure(query, name).value;
 }
 
 static bool matches(const char *patterns, const char *name)
@@ -176,15 +176,15 @@ static double amount_of(const struct expect_query *query, const char *harm)
     if (g_str_equal(harm, "messages.pending"))
         return pending_without_consumers(query);
     if (g_str_equal(harm, "messages.unroutable")) /* a returned message is among the rejected ones */
-        return fmax(0, value_beside(query, harm) - fmax(0, value_beside(query, "messages.returned")));
+        return fmax(0, sibling_value(query, harm) - fmax(0, sibling_value(query, "messages.returned")));
     if (g_str_equal(harm, "messages.dropped")) /* those that were never processed are among the discarded ones */
-        return fmax(0, value_beside(query, harm) - amount_of(query, "discarded"));
+        return fmax(0, sibling_value(query, harm) - amount_of(query, "discarded"));
     if (strchr(harm, '.') != NULL)
-        return fmax(0, value_beside(query, harm));
+        return fmax(0, sibling_value(query, harm));
     const struct harm_kind *kind = harm_kind_named(harm);
-    double own = kind->parts[0] == NULL ? value_beside(query, kind->path) : harm_amount(kind, value_beside, query);
+    double own = kind->parts[0] == NULL ? sibling_value(query, kind->path) : harm_amount(kind, sibling_value, query);
     if (kind->repeats && is_about(query->expectation, "latency.delivery.*")) /* the others had a delivery */
-        own = fmin(own, value_beside(query, "messages.missing"));
+        own = fmin(own, sibling_value(query, "messages.missing"));
     return own > 0 ? fmin(own, measures_harm(query->scenario, query->run, kind)) : 0;
 }
 
@@ -223,14 +223,14 @@ bool expectation_leaves_losses(const struct scenario *scenario, const struct sce
 /* `narrow` includes what logs have lost. Of that, the row lacks the records that were processed. */
 static struct measure lost_read(const struct expect_query *query, struct measure narrow, GString *words)
 {
-    struct measure row = measure_beside(query, "messages.lost_total");
+    struct measure row = sibling_measure(query, "messages.lost_total");
     if (isnan(row.value) || isnan(narrow.value))
         return narrow;
-    double total = row.value, confirmed = value_beside(query, "messages.lost");
+    double total = row.value, confirmed = sibling_value(query, "messages.lost");
     double erased = fmin(narrow.value - confirmed, amount_of(query, "messages.erased"));
     if (total > confirmed)
         row.value -= amount_left(query, fault_losses) +
-                     fmin(amount_left(query, rule_losses), value_beside(query, "messages.lost_by_rule"));
+                     fmin(amount_left(query, rule_losses), sibling_value(query, "messages.lost_by_rule"));
     row.value = fmax(row.value + erased, narrow.value);
     g_string_truncate(words, 0);
     if (erased > 0)
@@ -272,12 +272,12 @@ GPtrArray *expectation_paths(const struct scenario *scenario, const struct scena
     const struct expect_query query = {scenario, expectation, NULL};
     const struct term *first = first_term(expectation);
     GPtrArray *paths = g_ptr_array_new_with_free_func(g_free);
-    g_ptr_array_add(paths, first != NULL ? path_beside(expectation, first->path) : g_strdup(expectation->path));
+    g_ptr_array_add(paths, first != NULL ? sibling_path(expectation, first->path) : g_strdup(expectation->path));
     if (first == NULL || !is_limit(expectation))
         return paths;
     for (const struct term *term = first + 1; term < terms + G_N_ELEMENTS(terms); term++)
         if (term_counts(&query, first, term))
-            g_ptr_array_add(paths, path_beside(expectation, term->path));
+            g_ptr_array_add(paths, sibling_path(expectation, term->path));
     return paths;
 }
 
@@ -301,10 +301,10 @@ static bool term_outweighs(const struct expect_query *query, struct measure next
 /* A queue without consumers owes no delivery. If it has messages, the worst other queue stands for the run. */
 static struct measure term_measure(const struct expect_query *query, const struct term *term)
 {
-    struct measure all = measure_beside(query, term->path), worst = {.value = NAN};
+    struct measure all = sibling_measure(query, term->path), worst = {.value = NAN};
     if (!g_str_equal(term->path, "availability.delivery.requests"))
         return all;
-    if (isnan(value_beside(query, "outage.delivery.longest")))
+    if (isnan(sibling_value(query, "outage.delivery.longest")))
         return worst;
     bool unread = false;
     for (uint32_t i = 0; i < query->scenario->queue_count; i++) {
@@ -318,7 +318,7 @@ static struct measure term_measure(const struct expect_query *query, const struc
             worst = own;
     }
     all = unread && !measures_path_is_of_a_queue(query->expectation->path) ? worst : all;
-    double unstuck = 1 - amount_of(query, "stuck") / value_beside(query, "messages.attempted");
+    double unstuck = 1 - amount_of(query, "stuck") / sibling_value(query, "messages.attempted");
     if (unstuck < all.value && all.range.censored == 0 && !is_left(query, "stuck", "system.stuck_max"))
         all.value = unstuck; /* a stuck message has missed its deadline, too */
     return all;
@@ -342,7 +342,7 @@ bool expectation_permits_downtime(const struct scenario_expectation *expectation
 
 static struct measure terms_read(const struct expect_query *query, const struct term *first, GString *words)
 {
-    struct measure deciding = measure_beside(query, first->path);
+    struct measure deciding = sibling_measure(query, first->path);
     const struct term *chosen = first;
     for (const struct term *term = first + 1; term < terms + G_N_ELEMENTS(terms); term++) {
         if (!term_counts(query, first, term))
@@ -377,7 +377,7 @@ static const struct omission *omissions_add(const struct expect_query *query, st
         first = first != NULL ? first : row;
         sum += amount;
     }
-    if (sum == 0 || sum <= latency_share_beyond(query->expectation->path) * value_beside(query, "messages.attempted"))
+    if (sum == 0 || sum <= latency_share_beyond(query->expectation->path) * sibling_value(query, "messages.attempted"))
         return NULL;
     if (is_about(query->expectation, "messages.*")) {
         measure->value += sum;
@@ -464,11 +464,11 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
     const char *path = query_read(&(struct expect_query){scenario, expectation, run}, words, &omission).path;
     if (omission != NULL) {
         g_autofree char *name = g_strconcat(strchr(omission->harm, '.') ? "" : "messages.", omission->harm, NULL);
-        return path_beside(expectation, name);
+        return sibling_path(expectation, name);
     }
     if (matches("*.uptime outage.processing", name_of(path)))
-        return path_beside(expectation, strstr(name_of(path), "publish") ? "outage.publish" : "outage.delivery");
-    return g_str_equal(path, "system.stuck_max") ? path_beside(expectation, "messages.stuck") : g_strdup(path);
+        return sibling_path(expectation, strstr(name_of(path), "publish") ? "outage.publish" : "outage.delivery");
+    return g_str_equal(path, "system.stuck_max") ? sibling_path(expectation, "messages.stuck") : g_strdup(path);
 }
 
 char *plain_row_path(const char *narrow)
@@ -476,7 +476,7 @@ char *plain_row_path(const char *narrow)
     g_autofree char *path = g_strdup(narrow);
     const struct scenario_expectation expectation = {.path = path, .plain = true};
     if (is_about(&expectation, "messages.lost"))
-        return path_beside(&expectation, "messages.lost_total");
+        return sibling_path(&expectation, "messages.lost_total");
     const struct term *first = first_term(&expectation);
-    return first != NULL ? path_beside(&expectation, first->path) : g_steal_pointer(&path);
+    return first != NULL ? sibling_path(&expectation, first->path) : g_steal_pointer(&path);
 }

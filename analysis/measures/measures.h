@@ -98,7 +98,7 @@ void recorder_restrict(struct recorder *recorder, enum recorder_view view);
 /* A client library keeps its connections to itself. */
 void recorder_hide_connections(struct recorder *recorder);
 /* No client saw that this queue of a real broker works after the faults. Call it before recorder_measures(). */
-void recorder_doubt_return(struct recorder *recorder, uint32_t queue);
+void recorder_recovery_unseen(struct recorder *recorder, uint32_t queue);
 /* The trail of a dead letter that the scenario does not route is this plus the queue of its first death, or 0. */
 #define TRAIL_FROM_QUEUE 0x8000u
 /* Instead of recorder_measures(): each struct message of messages.dead_letters_lost. The caller frees the array. */

@@ -219,8 +219,8 @@ bool harm_remains_in_rerun(struct json_object *result, const char *const *kinds)
 
 bool harm_was_ordered(struct json_object *result, const char *const *kinds)
 {
-    struct json_object *struck = field(result, "struck"), *harm = largest_harm(result, kinds);
-    return stalls_count(struck) > 0 && !has_only_stalls(struck) && (!is_proved(harm) || stalls_count(harm) > 0);
+    struct json_object *injected = field(result, "struck"), *harm = largest_harm(result, kinds);
+    return stalls_count(injected) > 0 && !has_only_stalls(injected) && (!is_proved(harm) || stalls_count(harm) > 0);
 }
 
 static char *few_faults_words(const GPtrArray *faults)

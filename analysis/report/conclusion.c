@@ -59,9 +59,10 @@ static void verdict_add(struct report *report, const GPtrArray *entries)
         report_labelled(report, BLOCK_TEXT, "verdict", others != NULL ? "%s; nothing is expected of %s" : "%s", reason,
                         others);
     }
-    g_autofree char *doubt = worst != OUTCOME_UNTESTED && unsure->len > 0 ? group_reason(entries, unsure) : NULL;
-    if (doubt != NULL)
-        report_labelled(report, BLOCK_ANSWER, "unsure", "%s", doubt);
+    g_autofree char *unsure_reason =
+        worst != OUTCOME_UNTESTED && unsure->len > 0 ? group_reason(entries, unsure) : NULL;
+    if (unsure_reason != NULL)
+        report_labelled(report, BLOCK_ANSWER, "unsure", "%s", unsure_reason);
 }
 
 /* ---- notes ---- */
@@ -207,7 +208,7 @@ static void caveats_add(struct report *report, const GPtrArray *entries, const c
         if (label != NULL)
             report_labelled(report, BLOCK_ANSWER, label, all ? "%s" : "%s (%s)", (char *)texts->pdata[i], names);
         else
-            report_statement(report, STATEMENT_DOUBT, all ? "%s" : "%s This concerns %s.", (char *)texts->pdata[i],
+            report_statement(report, STATEMENT_CAVEAT, all ? "%s" : "%s This concerns %s.", (char *)texts->pdata[i],
                              names);
     }
 }

@@ -143,8 +143,8 @@ static char *availability_cell(const struct scorecard_column *column)
                         *name = measure_name(field_text(expectation, "measure"));
         return g_strdup_printf("%s of the %s (uptime: %s)", tested, name, uptime);
     }
-    bool beside_failures = g_str_equal(uptime, "100 %") && scores[SCORE_LOST].hits + scores[SCORE_FAILED].hits > 0;
-    return g_strconcat(uptime, beside_failures ? " of the time, but not of the messages" : "", NULL);
+    bool despite_failures = g_str_equal(uptime, "100 %") && scores[SCORE_LOST].hits + scores[SCORE_FAILED].hits > 0;
+    return g_strconcat(uptime, despite_failures ? " of the time, but not of the messages" : "", NULL);
 }
 
 /* `row` is the median, and the next one is p99. */

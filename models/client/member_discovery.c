@@ -201,7 +201,7 @@ void discovery_boot(struct step *step)
     *discovery = (struct discovery){.tick_ns = now_ns + TICK_NS,
                                     .asked_ns = now_ns == 0 ? 0 : now_ns - NS_PER_S,
                                     .tried_ns = now_ns,
-                                    .dice = member_of(client)->id,
+                                    .rng_state = member_of(client)->id,
                                     .changed = 1,
                                     .informed = now_ns == 0};
     for (uint8_t node = 0; node < config->brokers; node++)

@@ -55,7 +55,7 @@ struct discovery {
     int64_t tried_ns;  /* the last choice of a broker while none was connected */
     int64_t rests_ns;  /* the end of the back-off after an error of the coordinator */
     int64_t beat_ns;   /* a heartbeat waits for its answer since then; 0: none does */
-    uint64_t dice;
+    uint64_t rng_state;
     node_set needed;     /* bit per node from which it fetches */
     uint8_t search;      /* enum search_state */
     uint8_t coordinator; /* 1 + its node; 0: unknown */

@@ -13,8 +13,8 @@
 uint64_t discovery_random(struct step *step, uint64_t count)
 {
     struct discovery *discovery = discovery_of(step->client);
-    discovery->dice = digest_u64(discovery->dice, (uint64_t)discovery->tick_ns);
-    return discovery->dice % count;
+    discovery->rng_state = digest_u64(discovery->rng_state, (uint64_t)discovery->tick_ns);
+    return discovery->rng_state % count;
 }
 
 static struct handle *handle_choose_random(struct step *step, node_set nodes)

@@ -95,8 +95,8 @@ static uint8_t notices_due(const struct node *node, uint16_t queue, uint16_t pee
         notices &= ~(uint32_t)NOTICE_VIEW_REQUEST;
     if (replica->disk_lost)
         notices &= ~(uint32_t)(NOTICE_VIEW_REPLY | NOTICE_ACK);
-    bool doubts = replica->disk_lost && replica->damage.stage != DAMAGE_NONE; /* see passive_damage.c */
-    if (replica_follows(replica, peer) && (doubts || replica_repair_phase(replica) != REPAIR_NONE))
+    bool is_damaged = replica->disk_lost && replica->damage.stage != DAMAGE_NONE; /* see passive_damage.c */
+    if (replica_follows(replica, peer) && (is_damaged || replica_repair_phase(replica) != REPAIR_NONE))
         notices &= ~(uint32_t)NOTICE_JOIN;
     return (uint8_t)notices;
 }

@@ -287,11 +287,11 @@ static void quorum_peer(struct node *node, uint16_t queue, uint16_t peer, enum p
 static bool is_routine(const struct node *node, uint16_t queue, uint16_t peer, const struct raft_message *message)
 {
     const struct leadership *leadership = leadership_at(node, queue);
-    bool doubts = quorum_at(node, queue)->suspects && !(node->suspected >> peer & 1);
+    bool distrusts = quorum_at(node, queue)->suspects && !(node->suspected >> peer & 1);
     if (message->term != leadership->term || message->flags != 0)
         return false;
     if (message->kind == RAFT_ENTRY)
-        return leadership->leader == 1 + peer && !doubts;
+        return leadership->leader == 1 + peer && !distrusts;
     return message->kind == RAFT_APPENDED && leadership->stage == LEAD_SERVING && !quorum_at(node, queue)->hands_over &&
            leadership->hidden == 0;
 }

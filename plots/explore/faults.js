@@ -3,7 +3,7 @@ import { faultMarks, html, laneView, percent, seconds } from "../report/report.j
 import { change, element, session } from "./session.js";
 
 /**
- * @typedef {import("../report/report.js").Reel} Reel
+ * @typedef {import("../report/report.js").Replay} Replay
  * @typedef {import("./server.js").PlannedFault} PlannedFault
  * @typedef {{at: number, length: number}} Span
  */
@@ -19,21 +19,21 @@ const latest = () => Math.min(...session.scenario?.sides.map(({ duration }) => d
 
 // ---- strikes ----
 
-/** @param {Reel} film @param {Element} part */
-function aimOf(film, part) {
+/** @param {Replay} replay @param {Element} part */
+function aimOf(replay, part) {
   const aim = part.getAttribute("data-actors") ?? "";
   if (/^\D/.test(aim)) return { target: aim, peer: undefined, kind: aim.split(" ")[0], title: aim };
   const ends = aim.split(" ").map(Number).map((actor) => { // a box of several clients stands for its first one
-    const client = film.clients.find((each) => each.actor === actor);
+    const client = replay.clients.find((each) => each.actor === actor);
     const kind = !client ? "node" : client.consumes ? "consumer" : "producer";
-    return { kind, name: client?.name ?? film.nodes[actor], target: client ? `${kind} ${client.name}` : film.nodes[actor] };
+    return { kind, name: client?.name ?? replay.nodes[actor], target: client ? `${kind} ${client.name}` : replay.nodes[actor] };
   });
   const [{ target, kind, name }, peer] = ends;
   return { target, peer: peer?.target, kind: peer ? "link" : kind, title: peer ? `the link ${name} ↔ ${peer.name}` : name };
 }
 
-/** Makes a button of each zone, node, client, link, group and dependency. @param {Element} view @param {Reel} film */
-export function aimable(view, film) {
+/** Makes a button of each zone, node, client, link, group and dependency. @param {Element} view @param {Replay} replay */
+export function aimable(view, replay) {
   view.setAttribute("role", "group");
   for (const part of view.querySelectorAll("[data-actors]")) {
     part.setAttribute("role", "button");
@@ -41,17 +41,17 @@ export function aimable(view, film) {
     const role = part.querySelector(".role");
     if (!part.querySelector(".name")?.textContent?.includes("…")) part.querySelector("title")?.remove();
     role?.before(" ");
-    const { kind, title } = aimOf(film, part);
+    const { kind, title } = aimOf(replay, part);
     const words = part.matches(".station") ? [kind, part.textContent] : [title, role?.textContent];
     part.setAttribute("aria-label", `Inject a fault into ${words.join(" ")}`.trim());
   }
   return view;
 }
 
-/** @param {Reel} film @param {Element} part @param {import("../report/report.js").Transport} transport */
-export function menuOpen(film, part, transport) {
+/** @param {Replay} replay @param {Element} part @param {import("../report/report.js").Transport} transport */
+export function menuOpen(replay, part, transport) {
   const menu = /** @type {HTMLDialogElement} */ (element("menu"));
-  const { target, peer, kind, title } = aimOf(film, part);
+  const { target, peer, kind, title } = aimOf(replay, part);
   const at = Number(Math.max(0, Math.min(transport.now, latest())).toFixed(6));
   const choices = session.opened.strikes.filter(({ targets }) => targets.split(" ").includes(kind)).map((strike) => {
     const button = html("button", { type: "button" }, html("b", {}, strike.label), html("small", {}, strike.help));
@@ -134,11 +134,11 @@ function barView(fault, first, end) {
 }
 
 /** A fault that strikes once is a bar. The run decides the times of the others, which can only be deleted.
- * @param {PlannedFault} fault @param {Reel[]} films @param {number} end */
-function faultRow(fault, films, end) {
+ * @param {PlannedFault} fault @param {Replay[]} replays @param {number} end */
+function faultRow(fault, replays, end) {
   const own = (/** @type {string} */ name) => name === fault.name || (!fault.moves && name.startsWith(fault.name));
-  const seen = films.map((film) => [...faultMarks({ ...film, changes: film.changes.filter(([, kind, subject]) =>
-    kind === "fault" && own(film.faults[subject].name)) }).values()].flat()).find(({ length }) => length > 0) ?? [];
+  const seen = replays.map((replay) => [...faultMarks({ ...replay, changes: replay.changes.filter(([, kind, subject]) =>
+    kind === "fault" && own(replay.faults[subject].name)) }).values()].flat()).find(({ length }) => length > 0) ?? [];
   const at = fault.at ?? (fault.moves ? seen[0]?.from : undefined);
   const remove = html("button", { type: "button", "aria-label": `Delete ${fault.label}`, title: "Delete" }, "×");
   remove.addEventListener("click", () => change({ edits: [{ action: "delete", name: fault.name }] }));
@@ -147,13 +147,14 @@ function faultRow(fault, films, end) {
   return [html("span", { class: "planned", title: `${fault.name}: ${fault.label}` }, remove, html("span", {}, fault.label)), lane];
 }
 
-/** The faults of both sides. Those that they share appear once, and the others name their side. @param {Reel[]} films @param {number} end */
-export function faultRows(films, end) {
+/** The faults of both sides. Those that they share appear once, and the others name their side.
+ * @param {Replay[]} replays @param {number} end */
+export function faultRows(replays, end) {
   const sides = session.scenario?.sides ?? [];
   const rows = sides.flatMap(({ name, faults }, side) => faults.flatMap((fault) => {
     const shared = sides.every((each) => each.faults.some((other) => JSON.stringify(other) === JSON.stringify(fault)));
-    if (shared) return side === 0 ? faultRow(fault, films, end) : [];
-    return faultRow({ ...fault, label: `${name}: ${fault.label}` }, films.filter(({ run }) => run === name), end);
+    if (shared) return side === 0 ? faultRow(fault, replays, end) : [];
+    return faultRow({ ...fault, label: `${name}: ${fault.label}` }, replays.filter(({ run }) => run === name), end);
   }));
   const more = Math.max(0, ...sides.map((side) => side.more_faults));
   const rest = more === 0 ? [] : [html("span", {}, `${more} more`), html("div", { class: "rail empty" }, "These faults are only in the text.")];

@@ -37,7 +37,7 @@ async function lessonStrike({ name, text }) {
 }
 
 function watch() {
-  const faults = transport.films.flatMap(({ changes }) => changes.filter(([, kind]) => kind === "fault").map(([at]) => at));
+  const faults = transport.replays.flatMap(({ changes }) => changes.filter(([, kind]) => kind === "fault").map(([at]) => at));
   stageShow();
   transport.start(Math.max(0, (faults.length > 0 ? Math.min(...faults) : 0) - LEAD_SHARE * transport.end));
 }
@@ -59,14 +59,14 @@ function proseViews(text) {
 function guideFill() {
   const { text, description, described } = work();
   const lesson = session.opened.lessons.find((each) => each.name === session.lesson || each.text === text);
-  const struck = session.scenario?.sides.some(({ faults }) => faults.length > 0);
-  const answered = session.scenario && description && (struck || !lesson);
+  const hasFaults = session.scenario?.sides.some(({ faults }) => faults.length > 0);
+  const answered = session.scenario && description && (hasFaults || !lesson);
   const invitation = "click any node, link or client to inject a fault at the current playback time.";
   element("question").textContent = session.scenario?.name ?? "";
   element("hint").replaceChildren(...answered
     ? [described === text ? "" : html("mark", {}, "The scenario has changed since this was written:"), " ", ...proseViews(description)]
     : [!session.scenario ? "This scenario cannot be run. The reason is shown above its text."
-      : struck ? "Drag a fault on the timeline, inject another, or change a setting below. Click a message to trace it."
+      : hasFaults ? "Drag a fault on the timeline, inject another, or change a setting below. Click a message to trace it."
         : `There are no faults yet. ${lesson ? `Press the button, or ${invitation}` : `Now ${invitation}`}`]);
   element("check").hidden = !session.scenario?.check;
   element("check").textContent = "This page shows one simulated run, and cannot run the model checker. " +
@@ -74,7 +74,7 @@ function guideFill() {
   element("guide").classList.toggle("answered", Boolean(answered));
   element("steps").hidden = !session.scenario;
   const first = { class: "primary", "data-focus": "first" };
-  refill(element("steps"), ...lesson && !struck ? [button(lesson.click, () => lessonStrike(lesson), { ...first, class: "primary call" })]
+  refill(element("steps"), ...lesson && !hasFaults ? [button(lesson.click, () => lessonStrike(lesson), { ...first, class: "primary call" })]
     : [button("Watch it", watch, first), button("Check 30 seeds", () => visit("seeds", compare)),
       button("Settings", () => element("change").scrollIntoView()),
       button("Get a plot", () => visit("take", () => figureShow("figure", "timeline")))]);

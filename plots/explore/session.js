@@ -1,6 +1,6 @@
 // The reader's work: the text of each scenario with its history, and the results of the present one.
 // The text is the only state. Each change sends it to the server, and gets the edited text and new results back.
-import { reelOf } from "../report/report.js";
+import { replayOf } from "../report/report.js";
 import { ask } from "./server.js";
 
 /**
@@ -9,10 +9,10 @@ import { ask } from "./server.js";
  * @typedef {{text: string, sides: string[], draft?: string}} Version
  * @typedef {Version & {past: Version[], future: Version[], stored?: string, time?: number,
  *                      description?: string, described?: string}} Work
- * @typedef {{answer?: import("./server.js").Answer, film?: import("../report/report.js").Reel, why?: string,
+ * @typedef {{answer?: import("./server.js").Answer, replay?: import("../report/report.js").Replay, why?: string,
  *            omissions?: string[], failure?: string, answered?: boolean, done?: boolean}} Result
  * @typedef {{text?: string, sides?: string[], edits?: import("./server.js").Edit[], typed?: boolean}} Change
- * @typedef {"scenario" | "answer" | "film" | "problems"} Topic
+ * @typedef {"scenario" | "answer" | "replay" | "problems"} Topic
  */
 
 const HISTORY_MAX = 100;
@@ -34,11 +34,11 @@ export const session = {
   /** By side. A result keeps the parts of the one before it until its own arrive. @type {Result[]} */
   results: [],
   contrasts: false, // the search for the two variants that differ most is running
-  seeksHarm: false, // the player goes to the moment of harm when the films have arrived
+  seeksHarm: false, // the player goes to the moment of harm when the replays have arrived
 };
 
 /** @type {Record<Topic, (() => void)[]>} */
-const listeners = { scenario: [], answer: [], film: [], problems: [] };
+const listeners = { scenario: [], answer: [], replay: [], problems: [] };
 let turn = Promise.resolve(true); // a change needs the text that the change before it gives
 let running = new AbortController();
 
@@ -149,14 +149,14 @@ function resultAccept(side, { answer, picture, failure }) {
   const result = session.results[side];
   if (!result) return;
   if (answer) Object.assign(result, { answer, answered: true, why: undefined });
-  if (failure) Object.assign(result, { failure: failure.text, film: undefined, why: undefined, answered: true });
+  if (failure) Object.assign(result, { failure: failure.text, replay: undefined, why: undefined, answered: true });
   if (failure && !answer) result.answer = undefined;
   if (picture) {
-    result.film = picture.film ? reelOf({ ...JSON.parse(picture.film), run: work().sides[side] }) : undefined;
+    result.replay = picture.film ? replayOf({ ...JSON.parse(picture.film), run: work().sides[side] }) : undefined;
     Object.assign(result, { why: picture.why, omissions: picture.omissions });
   }
   result.done = Boolean(picture || failure);
-  tell(result.done ? "film" : "answer");
+  tell(result.done ? "replay" : "answer");
 }
 
 /** A click that makes the scenario invalid is not applied. Typed text stays in its field.
@@ -182,7 +182,7 @@ async function contrastShow(signal) {
     if (signal.aborted || (sides.join() !== work().sides.join() && work().draft === undefined && await perform({ sides }, false))) return true;
     if (last.failure) notify(`These are the first two variants, and others may differ more. ${last.failure.text}`);
     session.contrasts = false;
-    tell("film");
+    tell("replay");
     return true;
   });
 }
@@ -221,7 +221,7 @@ function perform(wanted, remembers) {
 export function runsStop() {
   running.abort();
   session.contrasts = false;
-  tell("film");
+  tell("replay");
   session.results.forEach(({ done }, side) =>
     done || resultAccept(side, { failure: { text: "You stopped this run. Change the scenario or reload the page to run it again." } }));
 }

@@ -140,5 +140,5 @@ export function settingsBegin() {
   });
   on(["scenario", "problems"], controlsFill);
   on(["scenario", "problems"], textFill);
-  on(["scenario", "answer", "film"], outcomeFill);
+  on(["scenario", "answer", "replay"], outcomeFill);
 }

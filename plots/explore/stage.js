@@ -79,7 +79,7 @@ class Card {
     this.view = html("article", { class: "card side" }, this.title, this.headline, this.words, html("div", { class: "live" },
       this.flow, html("div", { class: "parts" }, this.picture, this.logs), html("div", { class: "foot" }, this.names[0], this.event, this.more)));
     this.result = html("div", { class: "card result" },
-      html("div", { class: "row" }, this.names[1], followerOf(this.logs, () => this.film?.logs, (name) => this.follow(name))),
+      html("div", { class: "row" }, this.names[1], followerOf(this.logs, () => this.replay?.logs, (name) => this.follow(name))),
       this.notes, this.all, this.story);
     for (const moving of [this.flow, this.picture, this.logs]) moving.addEventListener("pointerdown", () => transport.stop());
     for (const target of [this.flow, this.picture]) {
@@ -88,33 +88,33 @@ class Card {
     }
   }
 
-  get film() {
-    return session.results[this.side]?.film;
+  get replay() {
+    return session.results[this.side]?.replay;
   }
 
   /** @param {Event} event */
   aim(event) {
     const part = event.target instanceof Element ? event.target.closest("[data-actors]") : null;
-    if (!part || !this.film) return;
+    if (!part || !this.replay) return;
     event.preventDefault();
     transport.stop();
-    menuOpen(this.film, part, transport);
+    menuOpen(this.replay, part, transport);
   }
 
   /** @param {number} time */
   draw(time) {
-    const { film } = this;
-    const state = film && stateAt(film, time);
-    const last = film?.events.filter(([at]) => at <= time).pop();
-    refill(this.flow, film?.flow && state ? aimable(flowView(film.flow, state, peak), film) : "");
-    refill(this.picture, film && state ? aimable(clusterView(film, state), film) : "");
-    this.logs.replaceChildren(film?.logs && state ? logsView(film, film.logs, state) : "");
+    const { replay } = this;
+    const state = replay && stateAt(replay, time);
+    const last = replay?.events.filter(([at]) => at <= time).pop();
+    refill(this.flow, replay?.flow && state ? aimable(flowView(replay.flow, state, peak), replay) : "");
+    refill(this.picture, replay && state ? aimable(clusterView(replay, state), replay) : "");
+    this.logs.replaceChildren(replay?.logs && state ? logsView(replay, replay.logs, state) : "");
     this.event.textContent = last ? `${seconds(last[0])}: ${last[1]}` : "";
   }
 
-  /** The steps in the film come at once, and then the whole trace with its diagram. @param {string | undefined} name */
+  /** The steps in the replay come at once, and then the whole trace with its diagram. @param {string | undefined} name */
   follow(name) {
-    const { film } = this;
+    const { replay } = this;
     const seek = (/** @type {number} */ time) => {
       transport.pause(Math.min(time + ROUNDING, transport.end));
       stageShow();
@@ -126,11 +126,11 @@ class Card {
     };
     this.telling.abort();
     this.story.replaceChildren();
-    if (film?.logs) film.logs.chosen = name;
+    if (replay?.logs) replay.logs.chosen = name;
     this.draw(transport.now);
-    if (!film || name === undefined) return;
+    if (!replay || name === undefined) return;
     this.telling = new AbortController();
-    tell(storyOf(film, name));
+    tell(storyOf(replay, name));
     ask("story", { ...order(), side: this.side, subject: name }, ({ story }) => {
       const table = story?.tables[0];
       let time = 0; // the row that stands for omitted lines has none
@@ -156,7 +156,7 @@ class Card {
 
   whyView() {
     const { why } = session.results[this.side];
-    const lost = this.film?.logs?.followed;
+    const lost = this.replay?.logs?.followed;
     return why ? html("p", { class: "why" }, why, " ", lost ? button("Follow one", () => this.follow(lost), { class: "link" }) : "") : "";
   }
 
@@ -199,49 +199,49 @@ const cards = [new Card(0), new Card(1)];
 const rows = html("div", { class: "rows" });
 
 /** The messages that wait or are in progress, at each step of the slider. Without a flow, only the waiting ones are known.
- * @param {import("../report/report.js").Reel} film @param {number} end */
-function unprocessedOf(film, end) {
-  const { flow } = film;
+ * @param {import("../report/report.js").Replay} replay @param {number} end */
+function unprocessedOf(replay, end) {
+  const { flow } = replay;
   const queues = flow?.stations.filter(({ kind }) => kind === "queue") ?? [];
   let sample = 0;
-  return backlogOf({ ...film, end }).map((waiting, step, { length }) => {
+  return backlogOf({ ...replay, end }).map((waiting, step, { length }) => {
     while (flow && flow.times[sample + 1] <= end * step / (length - 1)) sample++;
     return flow ? queues.reduce((sum, { values }) => sum + values[2 * sample] + values[2 * sample + 1], 0) : waiting;
   });
 }
 
 /** All lanes of a side lie on each other. The backlogs of both have one scale.
- * @param {import("../report/report.js").Reel[]} films @param {number} end */
-function trackRows(films, end) {
-  const backlogs = films.map((film) => unprocessedOf(film, end));
+ * @param {import("../report/report.js").Replay[]} replays @param {number} end */
+function trackRows(replays, end) {
+  const backlogs = replays.map((replay) => unprocessedOf(replay, end));
   const most = Math.max(0, ...backlogs.flat());
-  return films.flatMap((film, side) => [html("span", {}, html("b", {}, film.run)),
+  return replays.flatMap((replay, side) => [html("span", {}, html("b", {}, replay.run)),
     html("div", { class: "track" }, ...waitingView(backlogs[side], most).slice(1),
-      ...lanesOf(film).filter(([kind]) => kind !== "fault").map((lane) => laneView(lane, end)))]);
+      ...lanesOf(replay).filter(([kind]) => kind !== "fault").map((lane) => laneView(lane, end)))]);
 }
 
-/** The first loss, or else the failover, or else the highest backlog. @param {import("../report/report.js").Reel[]} films */
-function harmTime(films) {
-  const elects = (/** @type {typeof films[0]} */ film) => lanesOf(film).some(([kind]) => kind === "election");
-  const harmed = session.results.find(({ why }) => why)?.film ?? films.find(elects);
-  const fullest = films.find((film) => flowPeak(film) === peak);
+/** The first loss, or else the failover, or else the highest backlog. @param {import("../report/report.js").Replay[]} replays */
+function harmTime(replays) {
+  const elects = (/** @type {typeof replays[0]} */ replay) => lanesOf(replay).some(([kind]) => kind === "election");
+  const harmed = session.results.find(({ why }) => why)?.replay ?? replays.find(elects);
+  const fullest = replays.find((replay) => flowPeak(replay) === peak);
   if (harmed || !fullest) return harmed?.start;
   const backlog = unprocessedOf(fullest, fullest.end);
   return Number((fullest.end * backlog.indexOf(Math.max(...backlog)) / (backlog.length - 1)).toFixed(3));
 }
 
-/** It waits for the films of all sides, so that the picture changes once. */
+/** It waits for the replays of all sides, so that the picture changes once. */
 function timelineFill() {
-  const films = session.results.flatMap(({ film }) => film ?? []);
+  const replays = session.results.flatMap(({ replay }) => replay ?? []);
   const complete = session.results.every(({ done }) => done) && !session.contrasts;
   const duration = Math.max(...session.scenario?.sides.map((side) => side.duration) ?? [1]);
-  const end = Math.max(duration, ...films.map((film) => film.end));
-  refill(rows, ...faultRows(films, end), ...trackRows(films, end), ...axisView(end));
-  if (!complete && films.length > 0) return;
-  peak = Math.max(0, ...films.map(flowPeak));
-  const time = (complete && session.seeksHarm ? harmTime(films) : undefined) ?? work().time ?? duration / 2;
+  const end = Math.max(duration, ...replays.map((replay) => replay.end));
+  refill(rows, ...faultRows(replays, end), ...trackRows(replays, end), ...axisView(end));
+  if (!complete && replays.length > 0) return;
+  peak = Math.max(0, ...replays.map(flowPeak));
+  const time = (complete && session.seeksHarm ? harmTime(replays) : undefined) ?? work().time ?? duration / 2;
   session.seeksHarm &&= !complete;
-  transport.load(films, end);
+  transport.load(replays, end);
   transport.show(Math.min(time, end));
 }
 
@@ -255,6 +255,6 @@ export function stageBegin() {
     transport.stop();
     cards.forEach((card) => card.story.hasChildNodes() && card.follow(undefined));
   });
-  on(["scenario", "answer", "film", "problems"], () => cards.forEach((card) => card.tell()));
-  on(["scenario", "film"], timelineFill);
+  on(["scenario", "answer", "replay", "problems"], () => cards.forEach((card) => card.tell()));
+  on(["scenario", "replay"], timelineFill);
 }

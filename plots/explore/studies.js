@@ -164,5 +164,5 @@ export function studiesBegin() {
     element("save").hidden = session.lesson !== "";
     kindsFill("");
   });
-  on(["scenario", "answer", "film"], commandsFill);
+  on(["scenario", "answer", "replay"], commandsFill);
 }

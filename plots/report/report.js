@@ -23,8 +23,8 @@
  *            stops?: [start: number, end: number, side: string][],
  *            outages: [start: number, end: number, side: string][], exact: boolean, lost: number | null, logs?: Logs,
  *            zones?: Record<string, number[]>, controllers: number, flow?: Flow,
- *            unlinked?: string[], flights?: Flight[], losses?: [from: number, to: number, count: number][]}} Film
- * @typedef {Film & {happenings: Film["events"], pauses: number[]}} Reel
+ *            unlinked?: string[], flights?: Flight[], losses?: [from: number, to: number, count: number][]}} ReplayData
+ * @typedef {ReplayData & {happenings: ReplayData["events"], pauses: number[]}} Replay
  * @typedef {{time: number, down: Set<number>, faults: Fault[], roles: number[][], slots: Set<number>[],
  *            readers: Set<number>[], ready: number[], held: number[]}} State
  * @typedef {{x: number, y: number}} Point
@@ -106,13 +106,13 @@ function toggle(set, member, present) {
   else set.delete(member);
 }
 
-/** @param {Film} film @param {number} time */
-export function stateAt(film, time) {
+/** @param {ReplayData} replay @param {number} time */
+export function stateAt(replay, time) {
   /** @type {State} */
-  const state = { time, down: new Set(), faults: [], roles: film.queues.map(() => []), slots: [], readers: [],
+  const state = { time, down: new Set(), faults: [], roles: replay.queues.map(() => []), slots: [], readers: [],
     ready: [], held: [] };
   const faults = new Set();
-  for (const [at, kind, subject, detail, value] of film.changes) {
+  for (const [at, kind, subject, detail, value] of replay.changes) {
     if (at > time) break;
     if (kind === "down") {
       toggle(state.down, subject, value);
@@ -131,30 +131,30 @@ export function stateAt(film, time) {
       state.held[subject] = detail;
     }
   }
-  return { ...state, faults: [...faults].map((index) => film.faults[index]) };
+  return { ...state, faults: [...faults].map((index) => replay.faults[index]) };
 }
 
-/** @param {Film} film @param {string | undefined} queue */
-function queueIndex(film, queue) {
-  return film.queues.findIndex(({ name }) => name === queue);
+/** @param {ReplayData} replay @param {string | undefined} queue */
+function queueIndex(replay, queue) {
+  return replay.queues.findIndex(({ name }) => name === queue);
 }
 
 /** By default, the role in the queue of the followed message.
- * @param {Film} film @param {State} state @param {number} node */
-function roleOf(film, state, node, queue = film.logs?.queue) {
-  return state.down.has(node) ? "down" : ROLES[state.roles[queueIndex(film, queue)]?.[node] ?? 0];
+ * @param {ReplayData} replay @param {State} state @param {number} node */
+function roleOf(replay, state, node, queue = replay.logs?.queue) {
+  return state.down.has(node) ? "down" : ROLES[state.roles[queueIndex(replay, queue)]?.[node] ?? 0];
 }
 
 // ---- the cluster ----
 
-/** @param {Film} film @param {number} node */
-function isController(film, node) {
-  return node < film.nodes.length && node >= film.nodes.length - film.controllers;
+/** @param {ReplayData} replay @param {number} node */
+function isController(replay, node) {
+  return node < replay.nodes.length && node >= replay.nodes.length - replay.controllers;
 }
 
-/** @param {Film} film @param {number} actor */
-function clientOf(film, actor) {
-  return film.clients.find(({ actors }) => actors.includes(actor));
+/** @param {ReplayData} replay @param {number} actor */
+function clientOf(replay, actor) {
+  return replay.clients.find(({ actors }) => actors.includes(actor));
 }
 
 /** @param {Client} client */
@@ -163,34 +163,34 @@ function clientLabel({ name, group, consumes, count }) {
 }
 
 /** The places of a zone's nodes, or of all nodes, from y = 0 down. A small cluster is a ring above its controllers.
- * @param {Film} film @param {number} count @param {number} zone @returns {Point[]} */
-function nodePlaces(film, count, zone) {
+ * @param {ReplayData} replay @param {number} count @param {number} zone @returns {Point[]} */
+function nodePlaces(replay, count, zone) {
   const grid = (/** @type {number} */ length, /** @type {number} */ columns, /** @type {number} */ step, top = 0) =>
     Array.from({ length }, (_, index) => ({ x: step * (index % columns - (Math.min(columns, length) - 1) / 2),
       y: top + NODE_PITCH * Math.floor(index / columns) }));
-  if (film.nodes.length > RING_MAX) return grid(count, Math.ceil(Math.sqrt(film.nodes.length)), NODE_PITCH);
-  if (film.zones) return count === 1 ? [{ x: zone % 2 ? 45 : -45, y: 0 }] : grid(count, 2, 100);
-  const brokers = count - film.controllers;
+  if (replay.nodes.length > RING_MAX) return grid(count, Math.ceil(Math.sqrt(replay.nodes.length)), NODE_PITCH);
+  if (replay.zones) return count === 1 ? [{ x: zone % 2 ? 45 : -45, y: 0 }] : grid(count, 2, 100);
+  const brokers = count - replay.controllers;
   const radius = brokers === 1 ? 0 : Math.max(62, 13 * brokers);
   const ring = Array.from({ length: brokers }, (_, node) =>
     ({ x: radius * Math.sin(2 * Math.PI * node / brokers), y: radius * (1 - Math.cos(2 * Math.PI * node / brokers)) }));
-  return [...ring, ...grid(film.controllers, RING_MAX, 90, Math.max(...ring.map(({ y }) => y)) + NODE_PITCH + 12)];
+  return [...ring, ...grid(replay.controllers, RING_MAX, 90, Math.max(...ring.map(({ y }) => y)) + NODE_PITCH + 12)];
 }
 
 /** Each zone is a band, with producers to the left of its nodes and consumers to the right. All actors in a box share its
- * place. @param {Film} film @returns {Layout} */
-function layoutOf(film) {
-  const zones = Object.entries(film.zones ?? { "": [...film.nodes.keys(), ...film.clients.map(({ actor }) => actor)] });
-  const halfWidth = Math.max(36, ...film.clients.map((client) => 4 * [...clientLabel(client)].length + 5));
+ * place. @param {ReplayData} replay @returns {Layout} */
+function layoutOf(replay) {
+  const zones = Object.entries(replay.zones ?? { "": [...replay.nodes.keys(), ...replay.clients.map(({ actor }) => actor)] });
+  const halfWidth = Math.max(36, ...replay.clients.map((client) => 4 * [...clientLabel(client)].length + 5));
   /** @type {Place[]} */
   const places = [];
   let bottom = 0;
   const bands = zones.map(([name, actors], zone) => {
-    const nodes = actors.filter((actor) => actor < film.nodes.length);
-    const own = nodePlaces(film, nodes.length, zone);
+    const nodes = actors.filter((actor) => actor < replay.nodes.length);
+    const own = nodePlaces(replay, nodes.length, zone);
     const span = Math.max(0, ...own.map(({ y }) => y));
-    const sides = [false, true].map((side) => film.clients.filter(({ actor, consumes }) => consumes === side && actors.includes(actor)));
-    const heads = film.zones ? [20, 0] : film.nodes.length > 1 ? [20, 20] : [0, 0]; // room for the name of the zone, or for alarms
+    const sides = [false, true].map((side) => replay.clients.filter(({ actor, consumes }) => consumes === side && actors.includes(actor)));
+    const heads = replay.zones ? [20, 0] : replay.nodes.length > 1 ? [20, 20] : [0, 0]; // room for the name of the zone, or for alarms
     const band = { name, y: bottom,
       height: Math.max(span + NODE_PITCH, ...sides.map(({ length }, side) => CLIENT_PITCH * length + heads[side] + 2)) };
     nodes.forEach((node, index) => { places[node] = { x: own[index].x, y: band.y + (band.height - span) / 2 + own[index].y }; });
@@ -202,13 +202,13 @@ function layoutOf(film) {
     bottom += band.height + 5;
     return band;
   });
-  const column = Math.max(45, ...film.nodes.map((_, node) => Math.abs(places[node].x))) + NODE_RADIUS + 26 + halfWidth;
-  for (const { actor } of film.clients) places[actor].x *= column;
-  return { places, shapes: [...new Set(Object.values(places))], bands: film.zones ? bands : [], bends: new Map(),
-    top: film.zones ? -20 : 0, bottom: bottom + 12, right: column + halfWidth + 6 };
+  const column = Math.max(45, ...replay.nodes.map((_, node) => Math.abs(places[node].x))) + NODE_RADIUS + 26 + halfWidth;
+  for (const { actor } of replay.clients) places[actor].x *= column;
+  return { places, shapes: [...new Set(Object.values(places))], bands: replay.zones ? bands : [], bends: new Map(),
+    top: replay.zones ? -20 : 0, bottom: bottom + 12, right: column + halfWidth + 6 };
 }
 
-/** @type {WeakMap<Film, Layout>} */
+/** @type {WeakMap<ReplayData, Layout>} */
 const layouts = new WeakMap();
 
 /** A point of the curve from `a` to `b` that bends towards `via`. @param {Point[]} curve @param {number} share */
@@ -224,8 +224,8 @@ function isNear({ x, y, halfWidth }, point) {
 }
 
 /** A link bends around other shapes, so that it does not seem to end at them. A grid of nodes leaves no way around.
- * @param {Film} film @param {Layout} layout @param {number} from @param {number} to @returns {Place[]} */
-function curveOf(film, { places, shapes, bends }, from, to) {
+ * @param {ReplayData} replay @param {Layout} layout @param {number} from @param {number} to @returns {Place[]} */
+function curveOf(replay, { places, shapes, bends }, from, to) {
   const [a, b] = [places[Math.min(from, to)], places[Math.max(from, to)]];
   const key = [a.x, a.y, b.x, b.y].join();
   const length = Math.hypot(b.x - a.x, b.y - a.y);
@@ -233,7 +233,7 @@ function curveOf(film, { places, shapes, bends }, from, to) {
     ({ x: (a.x + b.x) / 2 + bend * (a.y - b.y) / length, y: (a.y + b.y) / 2 + bend * (b.x - a.x) / length });
   const isClear = (/** @type {Point} */ via) => Array.from({ length: 30 }, (_, step) => pointOn([a, via, b], step / 30))
     .every((point) => shapes.every((shape) => shape === a || shape === b || !isNear(shape, point)));
-  const via = bends.get(key) ?? (film.nodes.length > RING_MAX ? undefined : BENDS.map(viaOf).find(isClear)) ?? viaOf(0);
+  const via = bends.get(key) ?? (replay.nodes.length > RING_MAX ? undefined : BENDS.map(viaOf).find(isClear)) ?? viaOf(0);
   bends.set(key, via);
   return [places[from], via, places[to]];
 }
@@ -256,18 +256,18 @@ function linkFaults(state) {
 }
 
 /** The link from a node, or from the actors of a box, to a node. Its wider, invisible shape takes clicks.
- * @param {Film} film @param {State} state @param {Layout} layout @param {ReturnType<typeof linkFaults>} faultsOf
+ * @param {ReplayData} replay @param {State} state @param {Layout} layout @param {ReturnType<typeof linkFaults>} faultsOf
  * @param {number[]} actors @param {number} node */
-function linkView(film, state, layout, faultsOf, actors, node) {
+function linkView(replay, state, layout, faultsOf, actors, node) {
   const own = actors.flatMap((actor) => faultsOf(actor, node));
-  const connects = actors[0] >= film.nodes.length;
-  if (!connects && own.length === 0 && film.nodes.length > RING_MAX) return [];
+  const connects = actors[0] >= replay.nodes.length;
+  if (!connects && own.length === 0 && replay.nodes.length > RING_MAX) return [];
   const cuts = own.filter((fault) => fault.cuts);
   const isCut = actors.every((actor) => faultsOf(actor, node).some((fault) => fault.cuts));
   const idle = state.down.has(node) || actors.every((actor) => state.down.has(actor));
-  const kind = connects ? "connection" : isController(film, node) ? "control" : "";
+  const kind = connects ? "connection" : isController(replay, node) ? "control" : "";
   const health = isCut ? "cut" : own.length > 0 ? "slow" : idle ? "idle" : "";
-  const curve = curveOf(film, layout, actors[0], node);
+  const curve = curveOf(replay, layout, actors[0], node);
   const [a, via, b] = curve;
   const [across, last] = [8 / Math.hypot(b.x - a.x, b.y - a.y), NODE_RADIUS / Math.hypot(b.x - via.x, b.y - via.y)];
   const path = (/** @type {Point[]} */ points, /** @type {number} */ shift) => points.map(({ x, y }, index) =>
@@ -297,25 +297,25 @@ function troubleOf(state, actors, count) {
     text: hit === 0 || hit === actors.length ? word : `${Math.ceil(count * hit / actors.length)} ${word}` };
 }
 
-/** @param {Film} film @param {State} state @param {Point} place @param {number} node */
-function nodeView(film, state, { x, y }, node) {
-  const role = isController(film, node) && !state.down.has(node) ? "controller" : roleOf(film, state, node);
+/** @param {ReplayData} replay @param {State} state @param {Point} place @param {number} node */
+function nodeView(replay, state, { x, y }, node) {
+  const role = isController(replay, node) && !state.down.has(node) ? "controller" : roleOf(replay, state, node);
   const [fault] = faultsAt(state, [node]);
   const view = svg("g", { class: `node ${role}${fault ? " hit" : ""}`, "data-actors": node },
-    svg("title", {}, film.nodes[node]),
+    svg("title", {}, replay.nodes[node]),
     svg("circle", { cx: x, cy: y, r: NODE_RADIUS }),
-    svg("text", { x, y: y - 2, class: "name" }, shortened(film.nodes[node], 7)),
+    svg("text", { x, y: y - 2, class: "name" }, shortened(replay.nodes[node], 7)),
     svg("text", { x, y: y + 12, class: "role" }, fault?.word ?? role));
-  return { view, text: `${film.nodes[node]}: ${role}${fault ? ` (${fault.word})` : ""}` };
+  return { view, text: `${replay.nodes[node]}: ${role}${fault ? ` (${fault.word})` : ""}` };
 }
 
-/** @param {Film} film @param {State} state @param {Place} place @param {Client} client */
-function clientView(film, state, { x, y, halfWidth = 0 }, client) {
+/** @param {ReplayData} replay @param {State} state @param {Place} place @param {Client} client */
+function clientView(replay, state, { x, y, halfWidth = 0 }, client) {
   const { actor, actors, name, consumes, count } = client;
   const nodes = [...new Set([...state.slots[actor] ?? []].map((slot) => slot >> 1))].sort((a, b) => a - b);
   const trouble = troubleOf(state, actors, count);
   const text = `${count === 1 ? name : clientLabel(client)}: ${nodes.length > 0 ? "connected to " : "not connected"}${
-    nodes.map((node) => film.nodes[node]).join(" and ")}`;
+    nodes.map((node) => replay.nodes[node]).join(" and ")}`;
   const view = svg("g", { class: `client ${trouble.kind}`, "data-actors": actor },
     svg("title", {}, text),
     svg("rect", { x: x - halfWidth, y: y - CLIENT_HEIGHT / 2, width: 2 * halfWidth, height: CLIENT_HEIGHT, rx: 6 }),
@@ -326,22 +326,22 @@ function clientView(film, state, { x, y, halfWidth = 0 }, client) {
 
 /** The groups of nodes between which no packet passes, each with the boxes whose clients all reach only this group. Nodes
  * that have no connection, as with an active queue, are apart if a partition gives them different clients.
- * @param {Film} film @param {ReturnType<typeof linkFaults>} faultsOf */
-function sidesOf(film, faultsOf) {
+ * @param {ReplayData} replay @param {ReturnType<typeof linkFaults>} faultsOf */
+function sidesOf(replay, faultsOf) {
   const cutsOf = (/** @type {number} */ a, /** @type {number} */ b) => faultsOf(a, b).filter((fault) => fault.cuts && !fault.one_way);
   const cut = (/** @type {number} */ a, /** @type {number} */ b) => cutsOf(a, b).length > 0;
   const parted = (/** @type {number} */ a, /** @type {number} */ b) => cutsOf(a, b).some(({ word }) => word === "partition" || word === "isolate");
-  const unlinked = new Set(film.unlinked);
+  const unlinked = new Set(replay.unlinked);
   const joined = (/** @type {number} */ a, /** @type {number} */ b) => !cut(a, b)
-    && (!unlinked.has(`${a} ${b}`) || film.clients.every(({ actor }) => parted(actor, a) === parted(actor, b)));
+    && (!unlinked.has(`${a} ${b}`) || replay.clients.every(({ actor }) => parted(actor, a) === parted(actor, b)));
   /** @type {number[][]} */
   let sides = [];
-  for (const node of film.nodes.keys()) {
+  for (const node of replay.nodes.keys()) {
     const near = sides.filter((side) => side.some((other) => joined(other, node)));
     sides = [...sides.filter((side) => !near.includes(side)), [...near.flat(), node].sort((a, b) => a - b)];
   }
   return sides.length < 2 ? [] : sides.sort((a, b) => a[0] - b[0]).map((nodes) => ({ nodes,
-    clients: film.clients.filter(({ actors }) => actors.every((client) =>
+    clients: replay.clients.filter(({ actors }) => actors.every((client) =>
       sides.every((side) => side.every((node) => cut(client, node)) === (side !== nodes)))).map(({ actor }) => actor) }));
 }
 
@@ -362,8 +362,8 @@ function islandViews(sides, places) {
 }
 
 /** The frames on their way, and the followed message at each node that has it.
- * @param {Film} film @param {State} state @param {Layout} layout */
-function tokensView(film, { time }, layout) {
+ * @param {ReplayData} replay @param {State} state @param {Layout} layout */
+function tokensView(replay, { time }, layout) {
   const { places, bottom } = layout;
   /** The text stands below the cluster, where it covers no name.
    * @param {Point} place @param {boolean} followed @param {string} kind @param {string} text */
@@ -371,42 +371,43 @@ function tokensView(film, { time }, layout) {
     svg("g", { class: `token ${kind}${followed ? " followed" : ""}`, transform: `translate(${x} ${y})` },
       followed ? svg("path", { d: "M-11-8h22v16h-22zM11-8L0 2L-11-8" }) : svg("circle", { r: 6 }),
       svg("text", { x: -x, y: bottom - 4 - y }, text));
-  const flying = (film.flights ?? []).filter(([sent, ended, from, to]) =>
+  const flying = (replay.flights ?? []).filter(([sent, ended, from, to]) =>
     sent <= time && time < ended && places[from] && places[to]);
-  const message = film.logs?.messages.find(([name]) => name === (film.logs?.chosen ?? film.logs?.followed));
-  const cells = message && time < (film.logs?.until ?? Infinity) ? cellsAt(message, time) : [];
+  const message = replay.logs?.messages.find(([name]) => name === (replay.logs?.chosen ?? replay.logs?.followed));
+  const cells = message && time < (replay.logs?.until ?? Infinity) ? cellsAt(message, time) : [];
   return [
-    ...film.nodes.flatMap((_, node) => cells[node] === "held"
+    ...replay.nodes.flatMap((_, node) => cells[node] === "held"
       ? [token({ x: places[node].x + 25, y: places[node].y - 23 }, true, "kept", "")] : []),
     ...flying.map(([sent, ended, from, to, arrived, followed, text], index) => {
-      const curve = curveOf(film, layout, from, to);
+      const curve = curveOf(replay, layout, from, to);
       const [a, , b] = curve;
       const [first, last] = [a, b].map(({ halfWidth = NODE_RADIUS }) => Math.min(0.48, (halfWidth + 12) / Math.hypot(a.x - b.x, a.y - b.y)));
       const share = first + (1 - first - last) * (time - sent) / (ended - sent) * (arrived ? 1 : 0.6);
-      return token(pointOn(curve, share), followed && text.includes(film.logs?.followed ?? ""), "flying", index === 0 ? text : "");
+      return token(pointOn(curve, share), followed && text.includes(replay.logs?.followed ?? ""), "flying", index === 0 ? text : "");
     })];
 }
 
-/** @param {Film} film @param {State} state */
-export function clusterView(film, state) {
-  const layout = layouts.get(film) ?? layoutOf(film);
-  layouts.set(film, layout);
+/** @param {ReplayData} replay @param {State} state */
+export function clusterView(replay, state) {
+  const layout = layouts.get(replay) ?? layoutOf(replay);
+  layouts.set(replay, layout);
   const { places, bands, top, bottom, right } = layout;
   const faultsOf = linkFaults(state);
-  const indices = [...film.nodes.keys()];
-  const unlinked = new Set(film.unlinked);
-  const nodes = indices.map((node) => nodeView(film, state, places[node], node));
-  const clients = film.clients.map((client) => clientView(film, state, places[client.actor], client));
-  const link = (/** @type {number[]} */ actors, /** @type {number} */ node) => linkView(film, state, layout, faultsOf, actors, node);
+  const indices = [...replay.nodes.keys()];
+  const unlinked = new Set(replay.unlinked);
+  const nodes = indices.map((node) => nodeView(replay, state, places[node], node));
+  const clients = replay.clients.map((client) => clientView(replay, state, places[client.actor], client));
+  const link = (/** @type {number[]} */ actors, /** @type {number} */ node) => linkView(replay, state, layout, faultsOf, actors, node);
   const links = [...indices.flatMap((to) => indices.slice(0, to).flatMap((from) => unlinked.has(`${from} ${to}`) ? [] : link([from], to))),
     ...clients.flatMap((client) => client.nodes.flatMap((node) => link(client.actors, node)))];
-  const sides = sidesOf(film, faultsOf);
-  const leaders = indices.filter((node) => roleOf(film, state, node) === "leader").length;
+  const sides = sidesOf(replay, faultsOf);
+  const leaders = indices.filter((node) => roleOf(replay, state, node) === "leader").length;
   const alarms = [sides.length > 0 ? `split into ${sides.length} sides` : "", leaders > 1 ? `${leaders} leaders` : ""];
-  const members = sides.map((side) => `side of ${[...side.nodes, ...side.clients].map((actor) => actorName(film, actor)).join(" ")}`);
+  const members = sides.map((side) => `side of ${[...side.nodes, ...side.clients].map((actor) => actorName(replay, actor)).join(" ")}`);
   const label = [...[...nodes, ...clients].map(({ text }) => text), ...alarms.filter(Boolean), ...members].join(", ");
-  const tokens = tokensView(film, state, layout);
-  const remarks = [film.logs && film.queues.length > 1 && indices.length > 1 ? `Roles are for ${shortened(film.logs.queue, 24)}.` : "",
+  const tokens = tokensView(replay, state, layout);
+  const remarks = [replay.logs && replay.queues.length > 1 && indices.length > 1
+    ? `Roles are for ${shortened(replay.logs.queue, 24)}.` : "",
     indices.length > RING_MAX ? "Healthy links between nodes are hidden." : ""];
   return svg("svg", { class: `cluster${leaders > 1 ? " rivals" : ""}`, viewBox: `${-right} ${top} ${2 * right} ${bottom - top}`,
     style: `--height: ${bottom - top}px`, role: "img", "aria-label": label },
@@ -419,7 +420,7 @@ export function clusterView(film, state) {
 
 // ---- the flow ----
 
-/** The most work that waits at one queue or dependency. @param {Film} film */
+/** The most work that waits at one queue or dependency. @param {ReplayData} replay */
 export function flowPeak({ flow }) {
   const holders = flow?.stations.filter(({ kind }) => STATION_WORDS[kind][0] === "waiting") ?? [];
   return Math.max(0, ...holders.map(({ values }) => Math.max(...values.map((value, index) => index % 2 ? value + values[index - 1] : 0))));
@@ -473,13 +474,13 @@ function cellsAt([, , steps], time) {
 }
 
 /** The newest messages at this time. At the moment of a loss, the last one is a lost message.
- * @param {Film} film @param {Logs} logs @param {number} time */
-function messagesAt(film, logs, time) {
+ * @param {ReplayData} replay @param {Logs} logs @param {number} time */
+function messagesAt(replay, logs, time) {
   const begun = (/** @type {number} */ at) => logs.messages.filter(([, , steps]) => steps[0]?.[0] <= at);
-  const lost = begun(film.start).filter(([, isLost]) => isLost).length;
+  const lost = begun(replay.start).filter(([, isLost]) => isLost).length;
   const width = Math.min(Math.max(18, Math.ceil(1.5 * lost)), 48);
   const messages = begun(time);
-  const lastLost = time === film.start ? messages.map(([, isLost]) => isLost).lastIndexOf(1) : -1;
+  const lastLost = time === replay.start ? messages.map(([, isLost]) => isLost).lastIndexOf(1) : -1;
   const end = lastLost >= 0 && lastLost < messages.length - width / 2 ? lastLost + 1 : messages.length;
   return { width, shown: messages.slice(Math.max(0, end - width), end) };
 }
@@ -492,14 +493,14 @@ function braceView(messages) {
   return end === 0 ? "" : html("b", { style: `grid-column: ${first + 1} / ${end + 1}` }, "lost");
 }
 
-/** A queue, or one partition of a log. @param {Film} film @param {Logs} all @param {State} state @param {number} part */
-function partView(film, all, state, part) {
+/** A queue, or one partition of a log. @param {ReplayData} replay @param {Logs} all @param {State} state @param {number} part */
+function partView(replay, all, state, part) {
   const [queue, nodes] = all.parts[part];
   const logs = { ...all, messages: all.messages.filter((message) => message[3] === part) };
-  const { width, shown } = messagesAt(film, logs, state.time);
+  const { width, shown } = messagesAt(replay, logs, state.time);
   const recorded = state.time < (logs.until ?? Infinity) && shown.length > 0;
   const columns = recorded ? shown.map((message) => ({ message, cells: cellsAt(message, state.time) })) : [];
-  const count = film.nodes.length;
+  const count = replay.nodes.length;
   /** @param {number} row @param {string} name @param {string} role @param {string} kind */
   function rowView(row, name, role, kind) {
     const cells = columns.map(({ message: [title, lost], cells: own }) => {
@@ -514,13 +515,13 @@ function partView(film, all, state, part) {
       html("span", {}, html("b", {}, name), ` ${role}`), html("div", {}, ...cells));
   }
   const replicas = nodes.map((node) => {
-    const role = roleOf(film, state, node, queue);
-    return rowView(node, film.nodes[node], role, `replica ${role}`);
+    const role = roleOf(replay, state, node, queue);
+    return rowView(node, replay.nodes[node], role, `replica ${role}`);
   });
   const stale = logs.more && shown[shown.length - 1] === logs.messages[logs.messages.length - 1];
   const range = recorded ? html("span", { class: "range" }, `: ${shown[0][0]} to ${shown[shown.length - 1][0]}`) : ": none is recorded at this time";
-  const readers = [...state.readers[queueIndex(film, queue)] ?? []].map((actor) =>
-    clientOf(film, actor)?.count === 1 ? actorName(film, actor) : `a member of ${clientOf(film, actor)?.group ?? "the group"}`);
+  const readers = [...state.readers[queueIndex(replay, queue)] ?? []].map((actor) =>
+    clientOf(replay, actor)?.count === 1 ? actorName(replay, actor) : `a member of ${clientOf(replay, actor)?.group ?? "the group"}`);
   const read = logs.groups.length === 0 ? "" : `; read by ${readers.join(" and ") || "no member"}`;
   return html("div", { class: "part", style: `--columns: ${width}` },
     html("p", {}, html("b", {}, `Messages of ${queue}`), range, recorded && stale ? "; later ones are not recorded" : "", read),
@@ -529,10 +530,10 @@ function partView(film, all, state, part) {
     rowView(count, "confirmed", "", "answer"), ...replicas, rowView(count + 1, "delivered", "", "answer"));
 }
 
-/** @param {Film} film @param {Logs} logs @param {State} state */
-export function logsView(film, logs, state) {
+/** @param {ReplayData} replay @param {Logs} logs @param {State} state */
+export function logsView(replay, logs, state) {
   const groups = logs.groups.map((group) => {
-    const leaders = film.nodes.filter((_, node) => roleOf(film, state, node, group) === "leader");
+    const leaders = replay.nodes.filter((_, node) => roleOf(replay, state, node, group) === "leader");
     return html("p", { class: "group" }, html("b", {}, `Group ${group}`),
       leaders.length > 0 ? `: coordinated by ${leaders.join(" and ")}` : ": it has no coordinator");
   });
@@ -540,77 +541,77 @@ export function logsView(film, logs, state) {
   const keys = [["held", "stored"], ["removed", "done"], ...discards ? [["discarded", "discarded"]] : [],
     ...logs.messages.some(([, lost]) => lost) ? [["held lost", "lost in the end"], ["lacks", "no copy"]] : []];
   return html("div", { class: `logs${logs.parts.length > 1 ? " several" : ""}` },
-    ...logs.parts.map((_, part) => partView(film, logs, state, part)),
+    ...logs.parts.map((_, part) => partView(replay, logs, state, part)),
     html("p", { class: "keys" }, ...keys.map(([kind, text]) => html("span", {}, html("i", { class: `key ${kind}` }), text))), ...groups);
 }
 
-/** @param {Film} film @param {State} state */
-function sceneView(film, state) {
-  return [film.nodes.length > 0 ? clusterView(film, state) : "", film.logs ? logsView(film, film.logs, state) : ""];
+/** @param {ReplayData} replay @param {State} state */
+function sceneView(replay, state) {
+  return [replay.nodes.length > 0 ? clusterView(replay, state) : "", replay.logs ? logsView(replay, replay.logs, state) : ""];
 }
 
 // ---- the facts in words ----
 
-/** @param {Film} film @param {number} actor */
-export function actorName(film, actor) {
-  const client = clientOf(film, actor);
-  return film.nodes[actor] ?? (client?.count === 1 ? client.name : client ? clientLabel(client) : "a client");
+/** @param {ReplayData} replay @param {number} actor */
+export function actorName(replay, actor) {
+  const client = clientOf(replay, actor);
+  return replay.nodes[actor] ?? (client?.count === 1 ? client.name : client ? clientLabel(client) : "a client");
 }
 
-/** All messages if they are few, or else the lost ones if they are few, or else the followed one. @param {Film} film */
-function messagesTold(film) {
-  const all = film.logs?.messages ?? [];
+/** All messages if they are few, or else the lost ones if they are few, or else the followed one. @param {ReplayData} replay */
+function messagesTold(replay) {
+  const all = replay.logs?.messages ?? [];
   const lost = all.filter(([, isLost]) => isLost);
   return [all, lost].find(({ length }) => length <= FOLLOWED_MAX) ??
-    all.filter(([name]) => name === film.logs?.followed);
+    all.filter(([name]) => name === replay.logs?.followed);
 }
 
-/** @param {Film} film @param {Message} message @returns {[number, string][]} */
-function stepsOf(film, [name, , steps]) {
+/** @param {ReplayData} replay @param {Message} message @returns {[number, string][]} */
+function stepsOf(replay, [name, , steps]) {
   const verbs = ["restarts without", "has", "removed", "discarded"];
-  const count = film.nodes.length;
+  const count = replay.nodes.length;
   return steps
     .filter(([at, row, cell]) => cell > 0 || !steps.some((step) => step[0] === at && step[1] === row && step[2] > 0))
-    .map(([at, row, cell]) => [at, row < count ? `${film.nodes[row]} ${verbs[cell]} ${name}`
+    .map(([at, row, cell]) => [at, row < count ? `${replay.nodes[row]} ${verbs[cell]} ${name}`
       : `${name} is ${row > count ? "delivered" : "confirmed"}`]);
 }
 
-/** Adds the losses, and the steps of single messages, to the events. @param {Film} film */
-function eventsOf(film) {
-  const events = [...film.events, ...messagesTold(film).flatMap((message) => stepsOf(film, message))];
-  for (const [sent, , from, to, , followed, text] of film.flights ?? []) {
-    if (followed) events.push([sent, `${actorName(film, from)} → ${actorName(film, to)}: ${text}`]);
+/** Adds the losses, and the steps of single messages, to the events. @param {ReplayData} replay */
+function eventsOf(replay) {
+  const events = [...replay.events, ...messagesTold(replay).flatMap((message) => stepsOf(replay, message))];
+  for (const [sent, , from, to, , followed, text] of replay.flights ?? []) {
+    if (followed) events.push([sent, `${actorName(replay, from)} → ${actorName(replay, to)}: ${text}`]);
   }
-  for (const [from, to, count] of film.losses ?? []) {
-    const when = to > from ? ` between now and ${seconds(to)}` : from === film.end ? " by the end" : "";
-    const lost = messagesTold(film).filter(([, isLost]) => isLost).map(([name]) => name);
-    const named = film.losses?.length === 1 && lost.length === count;
+  for (const [from, to, count] of replay.losses ?? []) {
+    const when = to > from ? ` between now and ${seconds(to)}` : from === replay.end ? " by the end" : "";
+    const lost = messagesTold(replay).filter(([, isLost]) => isLost).map(([name]) => name);
+    const named = replay.losses?.length === 1 && lost.length === count;
     events.push([from, `${lossText(count)}${when}${named ? `: ${lost.join(", ")}` : ""}`]);
   }
-  return events.filter(([at]) => at <= film.end).sort((a, b) => a[0] - b[0]);
+  return events.filter(([at]) => at <= replay.end).sort((a, b) => a[0] - b[0]);
 }
 
 /** Playing slows down at `pauses`. Stepping goes to each event, and so to the confirm of each lost message, too.
- * @param {Film} film @returns {Reel} */
-export function reelOf(film) {
-  const events = eventsOf(film);
-  const told = new Set(messagesTold(film));
+ * @param {ReplayData} replay @returns {Replay} */
+export function replayOf(replay) {
+  const events = eventsOf(replay);
+  const told = new Set(messagesTold(replay));
   /** @type {[number, string][]} */
-  const confirms = (film.logs?.messages ?? []).filter((message) => message[1] && !told.has(message))
-    .flatMap(([name, , steps]) => steps.filter(([at, row]) => row === film.nodes.length && at <= film.end)
+  const confirms = (replay.logs?.messages ?? []).filter((message) => message[1] && !told.has(message))
+    .flatMap(([name, , steps]) => steps.filter(([at, row]) => row === replay.nodes.length && at <= replay.end)
       .map(([at]) => /** @type {[number, string]} */ ([at, `${name} is confirmed, and will be lost`])));
-  return { ...film, happenings: film.events, pauses: events.map(([at]) => at),
+  return { ...replay, happenings: replay.events, pauses: events.map(([at]) => at),
     events: [...events, ...confirms].sort((a, b) => a[0] - b[0]) };
 }
 
-/** The steps of a message, among the events of the cluster during its life. @param {Reel} film @param {string} name */
-export function storyOf(film, name) {
-  const message = film.logs?.messages.find(([own]) => own === name);
+/** The steps of a message, among the events of the cluster during its life. @param {Replay} replay @param {string} name */
+export function storyOf(replay, name) {
+  const message = replay.logs?.messages.find(([own]) => own === name);
   /** @type {Line[]} */
-  const steps = message ? stepsOf(film, message) : [];
-  const [first, last] = [steps[0]?.[0] ?? 0, message?.[1] ? film.end : steps[steps.length - 1]?.[0] ?? 0];
-  const lines = [...steps, ...film.happenings.filter(([at]) => at > first && at <= last)].sort((a, b) => a[0] - b[0]);
-  if (message?.[1]) lines.push([film.end, `${name} was confirmed and never delivered: a loss`, true]);
+  const steps = message ? stepsOf(replay, message) : [];
+  const [first, last] = [steps[0]?.[0] ?? 0, message?.[1] ? replay.end : steps[steps.length - 1]?.[0] ?? 0];
+  const lines = [...steps, ...replay.happenings.filter(([at]) => at > first && at <= last)].sort((a, b) => a[0] - b[0]);
+  if (message?.[1]) lines.push([replay.end, `${name} was confirmed and never delivered: a loss`, true]);
   return lines;
 }
 
@@ -649,12 +650,12 @@ function lossText(count) {
   return `${count} confirmed ${count === 1 ? "message is" : "messages are"} lost`;
 }
 
-/** @param {Film} film @param {State} state */
-function queuesView(film, state) {
-  const longest = film.changes.reduce((most, change) => Math.max(most, change[4]), 1);
+/** @param {ReplayData} replay @param {State} state */
+function queuesView(replay, state) {
+  const longest = replay.changes.reduce((most, change) => Math.max(most, change[4]), 1);
   const heads = ["queue", "leader", "waiting", "unacked"].map((text) => html("th", { scope: "col" }, text));
-  const rows = film.queues.map((queue, index) => {
-    const leaders = film.nodes.filter((_, node) => state.roles[index][node] === LEADER).join(" and ");
+  const rows = replay.queues.map((queue, index) => {
+    const leaders = replay.nodes.filter((_, node) => state.roles[index][node] === LEADER).join(" and ");
     const ready = state.ready[index] ?? 0;
     const names = [html("td", {}, queue.name), html("td", {}, leaders || queue.leader)];
     if (queue.part) return html("tr", {}, ...names, html("td", { colspan: 2 }, "counted in its log"));
@@ -672,30 +673,30 @@ function listView(kind, title, texts) {
   return [html("p", {}, title), html("ul", { class: kind }, ...shown.map((text) => html("li", {}, text)))];
 }
 
-/** @param {Film} film @param {State} state */
-function factsView(film, state) {
-  const past = film.events.filter(([at]) => at <= state.time);
+/** @param {ReplayData} replay @param {State} state */
+function factsView(replay, state) {
+  const past = replay.events.filter(([at]) => at <= state.time);
   const present = past.filter(([at]) => at === state.time).length; // "Next event" passes them in one step
   const events = past.slice(-Math.min(Math.max(EVENTS_SHOWN, present), LIST_MAX));
   return [
     html("div", {}, ...listView("events", "Latest events", events.map(([at, text]) => `${seconds(at)}: ${text}`))),
-    html("div", {}, film.queues.length > 0 ? queuesView(film, state) : "",
+    html("div", {}, replay.queues.length > 0 ? queuesView(replay, state) : "",
       ...listView("faults", "Active faults", state.faults.map(({ text }) => text)))];
 }
 
 // ---- the timeline ----
 
-/** The periods of each fault, by its name. @param {Film} film */
-export function faultMarks(film) {
+/** The periods of each fault, by its name. @param {ReplayData} replay */
+export function faultMarks(replay) {
   /** @type {Map<string, Mark[]>} */
   const lanes = new Map();
   /** @type {Map<number, Mark>} */
   const open = new Map();
-  const many = new Set(film.faults.map(({ name }) => name)).size > FAULT_LANES;
-  for (const [at, kind, subject, , value] of film.changes) {
+  const many = new Set(replay.faults.map(({ name }) => name)).size > FAULT_LANES;
+  for (const [at, kind, subject, , value] of replay.changes) {
     if (kind !== "fault" || Boolean(value) === open.has(subject)) continue;
-    const mark = open.get(subject) ?? { from: at, to: film.end, text: film.faults[subject].text };
-    const name = many ? "faults" : `fault ${film.faults[subject].name}`;
+    const mark = open.get(subject) ?? { from: at, to: replay.end, text: replay.faults[subject].text };
+    const name = many ? "faults" : `fault ${replay.faults[subject].name}`;
     if (open.delete(subject)) {
       mark.to = at;
     } else {
@@ -707,39 +708,39 @@ export function faultMarks(film) {
 }
 
 /** Outages are pale, and their stops are drawn over them. An older result has no stops.
- * @param {Film} film @param {string} side @returns {Mark[]} */
-function outageMarks(film, side) {
-  const marks = (/** @type {Film["outages"]} */ periods, /** @type {string} */ text, late = false) =>
+ * @param {ReplayData} replay @param {string} side @returns {Mark[]} */
+function outageMarks(replay, side) {
+  const marks = (/** @type {ReplayData["outages"]} */ periods, /** @type {string} */ text, late = false) =>
     periods.filter((period) => period[2] === side).map(([from, to]) => ({ from, to, text, late }));
-  return [...marks(film.outages, `${side} outage${film.exact ? "" : ", in whole windows"}`, film.stops !== undefined),
-    ...marks(film.stops ?? [], `${side === "publish" ? "publishing" : side} stopped`)];
+  return [...marks(replay.outages, `${side} outage${replay.exact ? "" : ", in whole windows"}`, replay.stops !== undefined),
+    ...marks(replay.stops ?? [], `${side === "publish" ? "publishing" : side} stopped`)];
 }
 
-/** @param {Film} film @returns {[kind: string, name: string, marks: Mark[]][]} */
-export function lanesOf(film) {
-  const elections = film.changes.filter(([at, kind, , , value]) => kind === "role" && value === LEADER && at > 0)
-    .map(([at, , queue, node]) => ({ from: at, to: at, text: `${film.nodes[node]} leads ${film.queues[queue].name}` }));
-  const losses = (film.losses ?? (film.lost ? [[film.end, film.end, film.lost]] : []))
-    .map(([from, to, count]) => ({ from, to, text: `${lossText(count)}${from === film.end ? " by the end" : ""}` }));
+/** @param {ReplayData} replay @returns {[kind: string, name: string, marks: Mark[]][]} */
+export function lanesOf(replay) {
+  const elections = replay.changes.filter(([at, kind, , , value]) => kind === "role" && value === LEADER && at > 0)
+    .map(([at, , queue, node]) => ({ from: at, to: at, text: `${replay.nodes[node]} leads ${replay.queues[queue].name}` }));
+  const losses = (replay.losses ?? (replay.lost ? [[replay.end, replay.end, replay.lost]] : []))
+    .map(([from, to, count]) => ({ from, to, text: `${lossText(count)}${from === replay.end ? " by the end" : ""}` }));
   /** @type {[string, string, Mark[]][]} */
-  const lanes = [["publish", "publish outage", outageMarks(film, "publish")],
-    ["delivery", "delivery outage", outageMarks(film, "delivery")],
+  const lanes = [["publish", "publish outage", outageMarks(replay, "publish")],
+    ["delivery", "delivery outage", outageMarks(replay, "delivery")],
     ["election", "new leader", elections], ["loss", "lost messages", losses]];
-  lanes.unshift(...[...faultMarks(film)]
+  lanes.unshift(...[...faultMarks(replay)]
     .map(([name, marks]) => /** @type {typeof lanes[0]} */ (["fault", name, marks])));
-  return lanes.filter(([, , marks]) => marks.some(({ from }) => from <= film.end));
+  return lanes.filter(([, , marks]) => marks.some(({ from }) => from <= replay.end));
 }
 
 /** The waiting messages of the shown queues: the highest number in each step of the slider.
- * @param {Film} film @returns {number[]} */
-export function backlogOf(film) {
-  const ready = film.queues.map(() => 0);
+ * @param {ReplayData} replay @returns {number[]} */
+export function backlogOf(replay) {
+  const ready = replay.queues.map(() => 0);
   const highest = Array(STEPS + 1).fill(0);
   let step = 0;
   let sum = 0;
-  for (const [at, kind, queue, , value] of film.changes) {
-    if (kind !== "length" || at > film.end) continue;
-    while (step < Math.floor(STEPS * at / film.end)) highest[++step] = sum;
+  for (const [at, kind, queue, , value] of replay.changes) {
+    if (kind !== "length" || at > replay.end) continue;
+    while (step < Math.floor(STEPS * at / replay.end)) highest[++step] = sum;
     sum += value - ready[queue];
     ready[queue] = value;
     highest[step] = Math.max(highest[step], sum);
@@ -796,12 +797,12 @@ function marksNear(over, { clientY }, time, end) {
   return { marks, edge: edges.sort((a, b) => Math.abs(a - time) - Math.abs(b - time))[0] };
 }
 
-/** @param {Film} film @param {number} time */
-function valuesText(film, time) {
-  const state = stateAt(film, time);
+/** @param {ReplayData} replay @param {number} time */
+function valuesText(replay, time) {
+  const state = stateAt(replay, time);
   const sum = (/** @type {number[]} */ counts) => counts.reduce((all, count) => all + count, 0);
   const unacked = sum(state.held) < 0 ? "" : `, ${sum(state.held)} unacked`;
-  return film.queues.length === 0 ? "" : `${film.run}: ${sum(state.ready)} waiting${unacked}`;
+  return replay.queues.length === 0 ? "" : `${replay.run}: ${sum(state.ready)} waiting${unacked}`;
 }
 
 // ---- playing ----
@@ -831,7 +832,7 @@ function speedText(speed) {
   return factor === 1 || !isFinite(factor) ? "" : `${factor.toLocaleString("en")} × ${speed < 1 ? "slower" : "faster"}`;
 }
 
-/** The clock of one or more films, with its buttons and the slider that lies over a timeline. */
+/** The clock of one or more replays, with its buttons and the slider that lies over a timeline. */
 export class Transport {
   /** @param {(time: number) => void} draw */
   constructor(draw) {
@@ -839,8 +840,8 @@ export class Transport {
     this.now = 0;
     this.end = 1;
     this.frame = 0; // 0: paused
-    /** @type {Reel[]} */
-    this.films = [];
+    /** @type {Replay[]} */
+    this.replays = [];
     /** @type {number[]} */
     this.times = [];
     this.after = pace([0, 1]);
@@ -878,14 +879,14 @@ export class Transport {
     addEventListener("beforeprint", () => this.pause(this.now));
   }
 
-  /** @param {Reel[]} films @param {number} end */
-  load(films, end) {
+  /** @param {Replay[]} replays @param {number} end */
+  load(replays, end) {
     const ascending = (/** @type {number[]} */ times) => [...new Set(times)].sort((a, b) => a - b);
-    const flights = films.flatMap((film) => film.flights ?? []).flatMap(([sent, ended]) => [sent, ended]);
-    this.films = films;
+    const flights = replays.flatMap((replay) => replay.flights ?? []).flatMap(([sent, ended]) => [sent, ended]);
+    this.replays = replays;
     this.end = end;
-    this.times = ascending(films.flatMap(({ events }) => events.map(([at]) => at)));
-    this.after = pace(ascending([0, ...films.flatMap(({ pauses }) => pauses), ...flights.filter((at) => at < end), end]));
+    this.times = ascending(replays.flatMap(({ events }) => events.map(([at]) => at)));
+    this.after = pace(ascending([0, ...replays.flatMap(({ pauses }) => pauses), ...flights.filter((at) => at < end), end]));
   }
 
   /** Shows the values under the pointer. @param {PointerEvent} event */
@@ -894,7 +895,7 @@ export class Transport {
     const share = Math.min(Math.max((event.clientX - left) / width, 0), 1);
     const time = Number((share * this.end).toFixed(3));
     const marks = marksNear(this.over, event, time, this.end).marks.slice(0, EVENTS_SHOWN).map(({ text }) => text);
-    const lines = [...this.films.map((film) => valuesText(film, time)), ...marks];
+    const lines = [...this.replays.map((replay) => valuesText(replay, time)), ...marks];
     this.tip.replaceChildren(html("b", {}, seconds(time)), ...lines.map((line) => html("div", {}, line)));
     this.tip.style.cssText = `left: ${100 * share}%; translate: ${-100 * share}%`;
     this.tip.hidden = false;
@@ -949,29 +950,29 @@ export class Transport {
   }
 }
 
-/** Returns a function that plays from a time. @param {Element} box @param {Reel} film */
-function playerAdd(box, film) {
+/** Returns a function that plays from a time. @param {Element} box @param {Replay} replay */
+function playerAdd(box, replay) {
   const [scene, facts, story] = ["scene", "facts", "story"].map((name) => html("div", { class: name }));
-  const peak = flowPeak(film);
+  const peak = flowPeak(replay);
   const transport = new Transport((time) => {
-    const state = stateAt(film, time);
-    scene.replaceChildren(...sceneView(film, state));
-    facts.replaceChildren(film.flow ? flowView(film.flow, state, peak) : "", ...factsView(film, state));
+    const state = stateAt(replay, time);
+    scene.replaceChildren(...sceneView(replay, state));
+    facts.replaceChildren(replay.flow ? flowView(replay.flow, state, peak) : "", ...factsView(replay, state));
   });
   const follow = (/** @type {string | undefined} */ name) => {
-    if (film.logs) film.logs.chosen = name;
-    story.replaceChildren(...name === undefined ? [] : storyView(`Trace of ${name}`, storyOf(film, name),
+    if (replay.logs) replay.logs.chosen = name;
+    story.replaceChildren(...name === undefined ? [] : storyView(`Trace of ${name}`, storyOf(replay, name),
       (time) => transport.pause(time), () => follow(undefined)));
     transport.pause(transport.now);
   };
-  const lanes = lanesOf(film).flatMap((lane) => [html("span", {}, lane[1]), laneView(lane, film.end)]);
-  if (film.logs) transport.factor.after(followerOf(scene, () => film.logs, follow));
+  const lanes = lanesOf(replay).flatMap((lane) => [html("span", {}, lane[1]), laneView(lane, replay.end)]);
+  if (replay.logs) transport.factor.after(followerOf(scene, () => replay.logs, follow));
   scene.addEventListener("pointerdown", () => transport.stop());
   box.append(scene, transport.controls,
-    html("div", { class: "timeline" }, ...waitingView(backlogOf(film)), ...lanes,
-      ...axisView(film.end), transport.over), story, facts);
-  transport.load([film], film.end);
-  transport.pause(film.start);
+    html("div", { class: "timeline" }, ...waitingView(backlogOf(replay)), ...lanes,
+      ...axisView(replay.end), transport.over), story, facts);
+  transport.load([replay], replay.end);
+  transport.pause(replay.start);
   return (/** @type {number} */ time) => {
     box.closest("details")?.setAttribute("open", "");
     box.scrollIntoView();
@@ -980,21 +981,21 @@ function playerAdd(box, film) {
   };
 }
 
-/** @param {Element} poster @param {Film} film @param {(time: number) => void} playFrom */
-function posterFill(poster, film, playFrom) {
+/** @param {Element} poster @param {ReplayData} replay @param {(time: number) => void} playFrom */
+function posterFill(poster, replay, playFrom) {
   const watch = html("button", { type: "button" }, "Watch it happen");
-  const sent = (film.flights ?? []).filter((flight) => flight[5]).map(([at]) => at);
-  watch.addEventListener("click", () => playFrom(Math.min(film.start, ...sent)));
-  poster.append(html("div", { class: "scene" }, ...sceneView(film, stateAt(film, film.start))),
+  const sent = (replay.flights ?? []).filter((flight) => flight[5]).map(([at]) => at);
+  watch.addEventListener("click", () => playFrom(Math.min(replay.start, ...sent)));
+  poster.append(html("div", { class: "scene" }, ...sceneView(replay, stateAt(replay, replay.start))),
     html("div", { class: "controls" }, watch,
-      html("span", { class: "note" }, `${film.run}, paused at ${seconds(film.start)}. Each column is one message.`)));
+      html("span", { class: "note" }, `${replay.run}, paused at ${seconds(replay.start)}. Each column is one message.`)));
 }
 
 for (const box of document.querySelectorAll(".film")) {
-  const film = reelOf(JSON.parse(box.querySelector("script")?.text ?? ""));
-  const playFrom = playerAdd(box, film);
+  const replay = replayOf(JSON.parse(box.querySelector("script")?.text ?? ""));
+  const playFrom = playerAdd(box, replay);
   const poster = document.querySelector(`.poster[data-report="${box.closest("article")?.id}"]`);
-  if (poster) posterFill(poster, film, playFrom);
+  if (poster) posterFill(poster, replay, playFrom);
 }
 
 // Paper cannot unfold a section. A study prints its overview, and only the sections that the reader has opened.

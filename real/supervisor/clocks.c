@@ -71,12 +71,12 @@ long on_host_clock_set(struct tree *tree, struct thread *thread, uint32_t host, 
     int64_t jump_ns = values[0], gain_ppm = values[1];
     if (gain_ppm <= -CLOCK_RIGHT_PPM || gain_ppm > GAIN_PPM_MAX || jump_ns < -JUMP_NS_MAX || jump_ns > JUMP_NS_MAX)
         return -EINVAL;
-    struct tree_host *struck = &tree->hosts[host];
-    const struct node_clock old = struck->clock;
+    struct tree_host *target = &tree->hosts[host];
+    const struct node_clock old = target->clock;
     int64_t monotonic_ns = node_clock_monotonic_ns(&old, tree->now_ns);
-    int64_t drifted_ns = gain_ppm == 0 ? tree->now_ns - monotonic_ns : old.wall_lead_ns - struck->jump_ns;
-    struck->jump_ns = jump_ns;
-    struck->clock = (struct node_clock){.since_ns = tree->now_ns,
+    int64_t drifted_ns = gain_ppm == 0 ? tree->now_ns - monotonic_ns : old.wall_lead_ns - target->jump_ns;
+    target->jump_ns = jump_ns;
+    target->clock = (struct node_clock){.since_ns = tree->now_ns,
                                         .monotonic_ns = monotonic_ns,
                                         .gain_ppm = gain_ppm,
                                         .wall_lead_ns = drifted_ns + jump_ns};

@@ -51,7 +51,7 @@ void process_set_init(struct process_set *process_set, char *const *command, con
     *process_set = (struct process_set){.program = program, .owner = owner, .count = 1};
     for (; *command != NULL; command++)
         process_set->count += g_str_equal(*command, PROCESS_SET_SEPARATOR);
-    process_set->struck = ((1U << process_set->count) - 1) << 1;
+    process_set->down = ((1U << process_set->count) - 1) << 1;
 }
 
 static struct process_set_state signal_send(const struct process_set *process_set, uint32_t parts, int number,
@@ -74,12 +74,12 @@ int process_set_start(struct process_set *process_set, int64_t now_ns)
 {
     int error = 0;
     for (uint32_t part = 1; part <= process_set->count && error == 0; part++) {
-        if ((process_set->struck >> part & 1) == 0)
+        if ((process_set->down >> part & 1) == 0)
             continue;
         process_set->parts[part].starts = 0;
         error = part_start(process_set, part, now_ns);
     }
-    process_set->struck = 0;
+    process_set->down = 0;
     process_set->is_gone = false;
     return error;
 }
@@ -92,11 +92,11 @@ void process_set_inject(struct process_set *process_set, uint32_t parts, int num
         const struct scenario_role *role = scenario_part_role(process_set->program, part);
         spared |= (uint32_t)(role != NULL && role->signals_main) << part;
     }
-    process_set->struck |= parts;
+    process_set->down |= parts;
     if ((parts & spared) != 0)
         signal_send(process_set, parts & spared, number, true);
     process_set->is_gone =
-        (signal_send(process_set, parts & ~spared, number, false).populated & process_set->struck) == 0;
+        (signal_send(process_set, parts & ~spared, number, false).populated & process_set->down) == 0;
 }
 
 int64_t process_set_grace_begin(struct process_set *process_set, uint32_t parts, int64_t grace_ns, int64_t now_ns)
@@ -123,7 +123,7 @@ void process_set_pause(struct process_set *process_set, uint32_t parts, bool beg
         if ((parts >> part & 1) != 0 &&
             (begins ? process_set->parts[part].pauses++ : --process_set->parts[part].pauses) == 0)
             changed |= 1U << part;
-    signal_send(process_set, changed & ~process_set->struck, begins ? SIGSTOP : SIGCONT, false);
+    signal_send(process_set, changed & ~process_set->down, begins ? SIGSTOP : SIGCONT, false);
 }
 
 /* The kubelet restarts a container at once, and then waits twice as long each time. systemd gives a service up after
@@ -153,14 +153,14 @@ int64_t process_set_tend(struct process_set *process_set, int64_t now_ns)
     for (uint32_t part = 1, bit = 2; part <= process_set->count; part++, bit <<= 1) {
         const struct scenario_role *role = scenario_part_role(process_set->program, part);
         struct process_set_part *it = &process_set->parts[part];
-        bool ends = (process_set->running & ~state.running & bit) != 0, is_struck = (process_set->struck & bit) != 0;
+        bool ends = (process_set->running & ~state.running & bit) != 0, is_down = (process_set->down & bit) != 0;
         process_set->running &= ends ? ~bit : PROCESS_SET_ALL;
         bool is_clean = state.signalled[part] && manager_accepts_signal(role, state.statuses[part]);
         bool is_overdue = it->kill_ns <= now_ns;
         it->kill_ns = is_overdue ? NS_NEVER : it->kill_ns;
-        if (ends || is_struck)
-            it->due_ns = is_struck || is_clean ? NS_NEVER : restart_due_ns(role, it, state.statuses[part], now_ns);
-        bool kills_rest = is_struck ? role != NULL && role->signals_main : it->due_ns != NS_NEVER || is_clean;
+        if (ends || is_down)
+            it->due_ns = is_down || is_clean ? NS_NEVER : restart_due_ns(role, it, state.statuses[part], now_ns);
+        bool kills_rest = is_down ? role != NULL && role->signals_main : it->due_ns != NS_NEVER || is_clean;
         if (is_overdue || (ends && kills_rest))
             state = signal_send(process_set, bit, SIGKILL, false);
         if (it->due_ns <= now_ns && it->pauses == 0 && part_start(process_set, part, now_ns) != 0)
@@ -169,7 +169,7 @@ int64_t process_set_tend(struct process_set *process_set, int64_t now_ns)
         due_ns = MIN(MIN(due_ns, it->kill_ns), it->pauses == 0 ? it->due_ns : NS_NEVER);
         process_set->status = state.statuses[part] != 0 ? state.statuses[part] : process_set->status;
     }
-    process_set->is_gone = process_set->struck != 0 && (state.populated & process_set->struck) == 0;
-    process_set->has_ended = process_set->running == 0 && process_set->struck == 0 && !waits;
+    process_set->is_gone = process_set->down != 0 && (state.populated & process_set->down) == 0;
+    process_set->has_ended = process_set->running == 0 && process_set->down == 0 && !waits;
     return due_ns;
 }

@@ -49,8 +49,8 @@ struct process_set {
     struct process_set_owner owner;
     uint32_t count;
     uint32_t running; /* as far as it has seen */
-    uint32_t struck;  /* a fault has ended them, or they have never run */
-    bool is_gone;     /* none of the struck parts has a process left */
+    uint32_t down;    /* a fault has ended them, or they have never run */
+    bool is_gone;     /* none of the parts that are down has a process left */
     bool has_ended;   /* all parts have ended by themselves, and for good */
     uint32_t status;  /* ... the last one that is not 0 */
     struct process_set_part parts[PROCESS_SET_PARTS_MAX + 1];

@@ -17,7 +17,7 @@
 struct evidence {
     char *line, *lack;
     unsigned queues;        /* bits of enum profile_scope; 0: the line describes only crashq's own broker */
-    GArray *doubts;         /* struct recorded_caveat, or NULL */
+    GArray *caveats;        /* struct recorded_caveat, or NULL */
     GPtrArray *client_gaps; /* struct profile_gap of the libraries of consumers, if their queue is in its scope */
     char *short_line;       /* NULL: the same as `line` */
 };
@@ -93,8 +93,8 @@ static bool lacks_subject(const struct scenario *scenario, const struct profile_
     return lacks;
 }
 
-/* Each struct profile_gap that matters if these faults strike; `struck` NULL: all of them. */
-static GArray *gaps_met(const struct scenario *scenario, const struct evidence *evidence, const bool *struck,
+/* Each struct profile_gap that matters if these faults strike; `injected` NULL: all of them. */
+static GArray *gaps_met(const struct scenario *scenario, const struct evidence *evidence, const bool *injected,
                         unsigned unmet)
 {
     static const struct profile_gap of_all_brokers[] = {
@@ -103,7 +103,7 @@ static GArray *gaps_met(const struct scenario *scenario, const struct evidence *
         {0}};
     const struct profile_gap *const tables[] = {of_all_brokers, scenario->profile->gaps};
     GArray *gaps = g_array_new(FALSE, FALSE, sizeof(struct profile_gap));
-    unsigned situations = situations_of(scenario, struck) & ~unmet;
+    unsigned situations = situations_of(scenario, injected) & ~unmet;
     bool only_logs = scenario->has_logs;
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         only_logs &= scenario->queues[scenario->consumers[i].queue].is_log;
@@ -118,7 +118,7 @@ static GArray *gaps_met(const struct scenario *scenario, const struct evidence *
             g_array_append_vals(gaps, evidence->client_gaps->pdata[i], 1);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         struct profile_gap gap = {.rule = scenario->faults[i].kind->unmodelled};
-        if (gap.rule && (!struck || struck[i]))
+        if (gap.rule && (!injected || injected[i]))
             g_array_append_val(gaps, gap);
     }
     return gaps;
@@ -184,7 +184,7 @@ static void recorded_append(GString *line, const struct scenario *scenario, cons
     guint agreeing = 0, count = coverage->alike->len;
     for (guint i = 0; i < count; i++)
         agreeing += ((const struct recorded_case *)coverage->alike->pdata[i])->differences[0].figure == NULL;
-    if (coverage->doubts->len > 0 || lacks_rules)
+    if (coverage->caveats->len > 0 || lacks_rules)
         g_string_append_printf(line, "recorded on %s %s", scenario->profile->title, version);
     else
         g_string_append_printf(line,
@@ -196,11 +196,11 @@ static void recorded_append(GString *line, const struct scenario *scenario, cons
         g_string_append(line, "; the real disk lost nothing");
 }
 
-static void differences_append(GString *line, const GArray *doubts)
+static void differences_append(GString *line, const GArray *caveats)
 {
     g_autoptr(GPtrArray) figures = g_ptr_array_new();
-    for (guint i = 0; i < doubts->len; i++)
-        word_add(figures, g_array_index(doubts, struct recorded_caveat, i).difference->figure);
+    for (guint i = 0; i < caveats->len; i++)
+        word_add(figures, g_array_index(caveats, struct recorded_caveat, i).difference->figure);
     words_append(line, "; the prediction DIFFERS from similar recordings in ", figures);
 }
 
@@ -280,9 +280,9 @@ static char *line_find(struct evidence *evidence, const struct scenario *scenari
         words_append(lists, "; outside the recordings: ", coverage.outside);
     }
     gssize lists_at = (gssize)line->len;
-    differences_append(line, coverage.doubts);
+    differences_append(line, coverage.caveats);
     gaps_append(line, scenario, evidence);
-    evidence->doubts = g_array_ref(coverage.doubts);
+    evidence->caveats = g_array_ref(coverage.caveats);
     coverage_clear(&coverage);
     evidence->short_line = text_escaped(line->str, "");
     return text_escaped(g_string_insert(line, lists_at, lists->str)->str, "");
@@ -301,7 +301,7 @@ void evidence_free(struct evidence *evidence)
 {
     if (!evidence)
         return;
-    g_clear_pointer(&evidence->doubts, g_array_unref);
+    g_clear_pointer(&evidence->caveats, g_array_unref);
     g_ptr_array_unref(evidence->client_gaps);
     g_free(evidence->line);
     g_free(evidence->short_line);
@@ -340,27 +340,27 @@ const char *evidence_lack(const struct scenario *scenario)
 
 /* ---- doubts about runs ---- */
 
-static bool caveat_is_met(const struct scenario *scenario, const struct recorded_caveat *doubt, const bool *struck)
+static bool caveat_is_met(const struct scenario *scenario, const struct recorded_caveat *caveat, const bool *injected)
 {
     for (uint32_t i = 0; i < scenario->fault_count; i++)
-        if (struck[i] && scenario->faults[i].entry == doubt->entry)
+        if (injected[i] && scenario->faults[i].entry == caveat->entry)
             return true;
-    return doubt->entry == UINT32_MAX;
+    return caveat->entry == UINT32_MAX;
 }
 
 /* Names the queues for which this figure is doubtful, and the recording that differs most. NULL: there is none. */
-static char *difference_sentence(const struct scenario *scenario, const char *figure, const bool *struck)
+static char *difference_sentence(const struct scenario *scenario, const char *figure, const bool *injected)
 {
-    const GArray *doubts = scenario->evidence->doubts;
+    const GArray *caveats = scenario->evidence->caveats;
     const struct recorded_caveat *worst = NULL;
     g_autoptr(GPtrArray) queues = g_ptr_array_new();
-    for (guint i = 0; i < doubts->len; i++) {
-        const struct recorded_caveat *doubt = &g_array_index(doubts, struct recorded_caveat, i);
-        if (!g_str_equal(doubt->difference->figure, figure) || !caveat_is_met(scenario, doubt, struck))
+    for (guint i = 0; i < caveats->len; i++) {
+        const struct recorded_caveat *caveat = &g_array_index(caveats, struct recorded_caveat, i);
+        if (!g_str_equal(caveat->difference->figure, figure) || !caveat_is_met(scenario, caveat, injected))
             continue;
-        word_add(queues, scenario->queues[doubt->queue].name);
-        if (!worst || doubt->difference->factor > worst->difference->factor)
-            worst = doubt;
+        word_add(queues, scenario->queues[caveat->queue].name);
+        if (!worst || caveat->difference->factor > worst->difference->factor)
+            worst = caveat;
     }
     if (!worst)
         return NULL;
@@ -381,26 +381,26 @@ static void sentence_add(GPtrArray *sentences, char *sentence)
         g_free(sentence);
 }
 
-bool evidence_has_gap(const struct scenario *scenario, const bool *struck, unsigned unmet)
+bool evidence_has_gap(const struct scenario *scenario, const bool *injected, unsigned unmet)
 {
     if (!scenario->evidence || scenario->evidence->queues == 0)
         return false;
-    g_autoptr(GArray) gaps = gaps_met(scenario, scenario->evidence, struck, unmet);
+    g_autoptr(GArray) gaps = gaps_met(scenario, scenario->evidence, injected, unmet);
     return gaps->len > 0;
 }
 
-GPtrArray *evidence_caveats(const struct scenario *scenario, const bool *struck, unsigned unmet)
+GPtrArray *evidence_caveats(const struct scenario *scenario, const bool *injected, unsigned unmet)
 {
     GPtrArray *sentences = g_ptr_array_new_with_free_func(g_free);
     const struct evidence *evidence = scenario->evidence;
     if (!evidence || evidence->queues == 0)
         return sentences;
     g_autoptr(GPtrArray) figures = g_ptr_array_new();
-    for (guint i = 0; i < evidence->doubts->len; i++)
-        word_add(figures, g_array_index(evidence->doubts, struct recorded_caveat, i).difference->figure);
+    for (guint i = 0; i < evidence->caveats->len; i++)
+        word_add(figures, g_array_index(evidence->caveats, struct recorded_caveat, i).difference->figure);
     for (guint i = 0; i < figures->len; i++)
-        sentence_add(sentences, difference_sentence(scenario, figures->pdata[i], struck));
-    g_autoptr(GArray) gaps = gaps_met(scenario, evidence, struck, unmet);
+        sentence_add(sentences, difference_sentence(scenario, figures->pdata[i], injected));
+    g_autoptr(GArray) gaps = gaps_met(scenario, evidence, injected, unmet);
     for (guint i = 0; i < gaps->len; i++) {
         const struct profile_gap *gap = &g_array_index(gaps, struct profile_gap, i);
         sentence_add(sentences,

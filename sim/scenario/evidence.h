@@ -25,11 +25,11 @@ char *evidence_shortened(const char *line);
 const char *evidence_lack(const struct scenario *scenario);
 
 /* A sentence (char*) for each figure that runs have made doubtful: they met a rule that crashq lacks, or a fault of a
- * recording that differs from its prediction. `struck` is by fault. `unmet`: bits of enum profile_situation that the
+ * recording that differs from its prediction. `injected` is by fault. `unmet`: bits of enum profile_situation that the
  * runs rule out. The caller frees the array. */
-GPtrArray *evidence_caveats(const struct scenario *scenario, const bool *struck, unsigned unmet);
+GPtrArray *evidence_caveats(const struct scenario *scenario, const bool *injected, unsigned unmet);
 /* Whether one of these doubts is about a rule that crashq lacks. */
-bool evidence_has_gap(const struct scenario *scenario, const bool *struck, unsigned unmet);
+bool evidence_has_gap(const struct scenario *scenario, const bool *injected, unsigned unmet);
 
 /* For the loader, of a valid scenario with a profile. `root` is its tree with the values of the profile, and `tree` has
  * every default. `served`: its clients include a real program. */

@@ -152,7 +152,7 @@ static struct rate_unit column_unit(const struct rate_table *table)
                 (stated.kind != UNIT_STATED || stated.period_ns == other.period_ns))
                 stated = other;
             else if (other.kind == UNIT_STATED ? other.period_ns != NS_PER_S : rate_unit_is_mentioned(cells[i]))
-                return (struct rate_unit){UNIT_UNKNOWN, .doubt = "has no unit, and a title or query suggests one"};
+                return (struct rate_unit){UNIT_UNKNOWN, .reason = "has no unit, and a title or query suggests one"};
         }
     }
     return stated;
@@ -258,13 +258,13 @@ static char *points_convert(const struct rate_table *table, const GArray *rows, 
 {
     struct rate_unit own = column_unit(table);
     if (cell_period_ns > 0 && own.kind == UNIT_STATED && own.period_ns != cell_period_ns)
-        own = (struct rate_unit){UNIT_UNKNOWN, .doubt = "names a different unit than its cells"};
+        own = (struct rate_unit){UNIT_UNKNOWN, .reason = "names a different unit than its cells"};
     else if (cell_period_ns > 0 && own.kind != UNIT_SCALED)
         own = (struct rate_unit){UNIT_STATED, 1, cell_period_ns, NULL};
     struct rate_unit unit = table->file->unit ? *table->file->unit : own;
     g_autofree char *column = problem_shown(table->names[table->rate]);
-    if (unit.doubt)
-        return g_strdup_printf("column '%s' %s. Set " UNIT_ADVICE, column, unit.doubt);
+    if (unit.reason)
+        return g_strdup_printf("column '%s' %s. Set " UNIT_ADVICE, column, unit.reason);
     unit.period_ns = unit.period_ns > 0 ? unit.period_ns : row_interval_ns(rows);
     if (unit.period_ns == 0)
         return g_strdup_printf("column '%s' has counts, but its rows are unevenly spaced. Set the producer's "

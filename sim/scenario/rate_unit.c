@@ -81,27 +81,27 @@ struct rate_unit rate_unit_of_name(const char *name)
     g_autofree char *bare = without_labels(name), *words = words_of(bare);
     if (rate_text_matches(PROMETHEUS "|" DATADOG, bare))
         return rate_text_matches(OTHER_METRIC, bare)
-                   ? (struct rate_unit){UNIT_SCALED, .doubt = "may not count messages per second"}
+                   ? (struct rate_unit){UNIT_SCALED, .reason = "may not count messages per second"}
                    : (struct rate_unit){UNIT_STATED, 1, NS_PER_S, NULL};
     if (rate_text_matches(KNOWN_COUNT, bare))
         return (struct rate_unit){UNIT_ASSUMED, 1, 0, NULL};
     if (rate_text_matches(ARITHMETIC, bare))
-        return (struct rate_unit){UNIT_SCALED, .doubt = "contains arithmetic"};
+        return (struct rate_unit){UNIT_SCALED, .reason = "contains arithmetic"};
     if (rate_text_matches(OTHER_QUANTITY, words))
-        return (struct rate_unit){UNIT_SCALED, .doubt = "may not count messages"};
+        return (struct rate_unit){UNIT_SCALED, .reason = "may not count messages"};
     g_auto(GStrv) parts = g_regex_split_simple(NAME_PER_PERIOD, words, FLAGS, 0);
     bool has_period = g_strv_length(parts) > 2;
     const char *subject = has_period ? parts[1] : words;
     if (rate_text_matches(has_period ? MULTIPLIER "|\\b\\d+\\b" : MULTIPLIER, subject))
-        return (struct rate_unit){UNIT_SCALED, .doubt = "may contain a multiplier"};
+        return (struct rate_unit){UNIT_SCALED, .reason = "may contain a multiplier"};
     if (has_period && !rate_text_matches(ANY_PERIOD, subject))
         return (struct rate_unit){UNIT_STATED, 1, period_ns(parts[2]), NULL};
     if (rate_text_matches("^(?!.*rate\\().*_total\\b(?!\\[)", bare))
-        return (struct rate_unit){UNIT_UNKNOWN, .doubt = "looks like a running counter: export its rate() instead"};
+        return (struct rate_unit){UNIT_UNKNOWN, .reason = "looks like a running counter: export its rate() instead"};
     if (rate_text_matches(ANY_COUNT, words) && !rate_text_matches("rate\\(", bare))
-        return (struct rate_unit){UNIT_UNKNOWN, .doubt = "may be a count"};
+        return (struct rate_unit){UNIT_UNKNOWN, .reason = "may be a count"};
     if (rate_text_matches(ANY_PERIOD, words) || !rate_text_matches("^" NAME "$", words))
-        return (struct rate_unit){UNIT_UNKNOWN, .doubt = "has no clear unit"};
+        return (struct rate_unit){UNIT_UNKNOWN, .reason = "has no clear unit"};
     return (struct rate_unit){UNIT_ASSUMED, 1, NS_PER_S, NULL};
 }
 

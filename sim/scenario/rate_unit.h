@@ -16,8 +16,8 @@ enum unit_kind {
 struct rate_unit {
     enum unit_kind kind;
     double messages;
-    int64_t period_ns; /* 0: the interval between rows */
-    const char *doubt; /* UNKNOWN, SCALED: the reason, such as "contains arithmetic" */
+    int64_t period_ns;  /* 0: the interval between rows */
+    const char *reason; /* UNKNOWN, SCALED: the reason, such as "contains arithmetic" */
 };
 
 struct rate_unit rate_unit_of_name(const char *name);

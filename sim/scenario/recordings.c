@@ -253,13 +253,13 @@ static bool only_recording_is_overloaded(const struct recorded_case *recorded, c
 
 /* `recorded`: the position of doubt.recorded among the cases. */
 static void caveats_add(struct coverage *coverage, const struct comparing *comparing, guint recorded,
-                        struct recorded_caveat doubt)
+                        struct recorded_caveat caveat)
 {
-    bool spares_delivery = only_recording_is_overloaded(doubt.recorded, comparing->facts);
-    for (doubt.difference = doubt.recorded->differences; doubt.difference->figure != NULL; doubt.difference++)
-        if (!(spares_delivery && doubt.difference->is_delivery_outage) &&
-            !caveat_is_refuted(comparing, recorded, doubt.difference->figure))
-            g_array_append_val(coverage->doubts, doubt);
+    bool spares_delivery = only_recording_is_overloaded(caveat.recorded, comparing->facts);
+    for (caveat.difference = caveat.recorded->differences; caveat.difference->figure != NULL; caveat.difference++)
+        if (!(spares_delivery && caveat.difference->is_delivery_outage) &&
+            !caveat_is_refuted(comparing, recorded, caveat.difference->figure))
+            g_array_append_val(coverage->caveats, caveat);
 }
 
 /* ---- the coverage ---- */
@@ -269,7 +269,7 @@ void coverage_init(struct coverage *coverage)
     *coverage = (struct coverage){.alike = g_ptr_array_new(),
                                   .outside = g_ptr_array_new_with_free_func(g_free),
                                   .unset = g_ptr_array_new_with_free_func(g_free),
-                                  .doubts = g_array_new(FALSE, FALSE, sizeof(struct recorded_caveat))};
+                                  .caveats = g_array_new(FALSE, FALSE, sizeof(struct recorded_caveat))};
 }
 
 void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struct facts *facts, uint32_t queue)
@@ -300,8 +300,8 @@ void coverage_add(struct coverage *coverage, const GPtrArray *cases, const struc
     outside_add(coverage, facts, kin, false);
     for (guint n = 0; n < facts->each_fault->len; n++) {
         const char *action = g_array_index(facts->each_fault, struct fact_fault, n).action;
-        g_autoptr(GPtrArray) struck = cases_with(kin, facts->replication, action);
-        outside_add(coverage, facts, struck, false);
+        g_autoptr(GPtrArray) same_action = cases_with(kin, facts->replication, action);
+        outside_add(coverage, facts, same_action, false);
     }
 }
 
@@ -310,5 +310,5 @@ void coverage_clear(struct coverage *coverage)
     g_ptr_array_unref(coverage->alike);
     g_ptr_array_unref(coverage->outside);
     g_ptr_array_unref(coverage->unset);
-    g_array_unref(coverage->doubts);
+    g_array_unref(coverage->caveats);
 }

@@ -39,7 +39,7 @@ struct coverage {
     GPtrArray *alike;   /* struct recorded_case with the same replication and faults */
     GPtrArray *outside; /* char*: faults and written values that no recording covers */
     GPtrArray *unset;   /* char*: the same for defaults */
-    GArray *doubts;     /* struct recorded_caveat */
+    GArray *caveats;    /* struct recorded_caveat */
 };
 
 void coverage_init(struct coverage *coverage);

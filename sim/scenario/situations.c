@@ -140,7 +140,7 @@ static bool selects_one_node(const struct scenario_selector *target)
     return target->kind == SELECT_PRIMARY || target->kind == SELECT_PROGRAM_NODE || target->count == 1;
 }
 
-static bool wipes_most_controllers(const struct scenario *scenario, const bool *struck)
+static bool wipes_most_controllers(const struct scenario *scenario, const bool *injected)
 {
     uint32_t controllers = scenario->controllers != 0 ? scenario->controllers : scenario->node_count;
     node_set named = 0;
@@ -148,7 +148,7 @@ static bool wipes_most_controllers(const struct scenario *scenario, const bool *
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_selector *target = &scenario->faults[i].target;
         bool of_brokers = target->kind >= SELECT_PRIMARY && scenario->controllers != 0;
-        if (!scenario->faults[i].wipe || (struck && !struck[i]) || of_brokers)
+        if (!scenario->faults[i].wipe || (injected && !injected[i]) || of_brokers)
             continue;
         if (target->kind == SELECT_NODES)
             named |= target->nodes >> (scenario->node_count - controllers);
@@ -158,7 +158,7 @@ static bool wipes_most_controllers(const struct scenario *scenario, const bool *
     return 2 * (bits_count(named) + others) > controllers;
 }
 
-unsigned situations_of(const struct scenario *scenario, const bool *struck)
+unsigned situations_of(const struct scenario *scenario, const bool *injected)
 {
     double messages = 0, bytes = 0;
     uint32_t ranked = 0, confirming = 0, large = 0;
@@ -178,13 +178,13 @@ unsigned situations_of(const struct scenario *scenario, const bool *struck)
         found |= WHEN_BACKLOG_GROWS;
     found |= (scenario->check.corruptions > 0 ? WHEN_DISK_DAMAGED : 0U) |
              (scenario->check.disk_errors > 0 ? WHEN_DISK_FAILS : 0U);
-    found |= wipes_most_controllers(scenario, struck) ? WHEN_METADATA_WIPED : 0U;
+    found |= wipes_most_controllers(scenario, injected) ? WHEN_METADATA_WIPED : 0U;
     if (ranked > 0 && ranked < scenario->producer_count)
         found |= WHEN_RANKED;
     bool several = false; /* nodes can be away at the same time */
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
-        unsigned own = !struck || struck[i] ? fault_situations(scenario, fault) : 0;
+        unsigned own = !injected || injected[i] ? fault_situations(scenario, fault) : 0;
         bool repeats = fault->recurring || fault->when.times > 1 || fault->kind->in_turn;
         if ((own & WHEN_NODE_FAILS) != 0 && (repeats || (found & WHEN_NODE_FAILS) != 0))
             own |= WHEN_NODES_FAIL_AGAIN;

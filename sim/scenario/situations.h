@@ -8,8 +8,8 @@
 
 #define BACKLOG_BYTES 1e9 /* less raises no alarm on a common machine */
 
-/* Bits of enum profile_situation, if these faults strike; `struck` NULL: all of them. The scenario has a profile. */
-unsigned situations_of(const struct scenario *scenario, const bool *struck);
+/* Bits of enum profile_situation, if these faults strike; `injected` NULL: all of them. The scenario has a profile. */
+unsigned situations_of(const struct scenario *scenario, const bool *injected);
 /* The messages of a group in the load phase; for a closed loop, an estimate. */
 double producer_messages_planned(const struct scenario *scenario, const struct scenario_producer *producer);
 /* WHEN_PRODUCER_FILLS, if a producer whose messages wait so long would fill the default buffer of a Kafka client. Also

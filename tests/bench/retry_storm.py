@@ -20,7 +20,7 @@ RUNS = 20
 
 def simpy_storm(seed):
     """Returns the number of dropped jobs."""
-    env, dice, dropped = simpy.Environment(), random.Random(seed), []
+    env, rng, dropped = simpy.Environment(), random.Random(seed), []
     queue, database = simpy.Store(env), simpy.Resource(env, 5)
 
     def call():
@@ -45,7 +45,7 @@ def simpy_storm(seed):
 
     def producer():
         while True:
-            yield env.timeout(dice.expovariate(30))
+            yield env.timeout(rng.expovariate(30))
             queue.put(0)
 
     for process in [producer()] + [worker() for _ in range(200)]:

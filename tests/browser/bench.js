@@ -8,7 +8,7 @@ const { CRASHQ, TURNS = 15, ACTIONS = 1000 } = process.env;
 const STARTERS = ["scenarios/one-node.yaml", "scenarios/two-primaries.yaml", "scenarios/start-here/primary-crash.yaml"];
 const median = (values) => values.sort((a, b) => a - b)[values.length >> 1];
 
-// Runs in the page: changes the prefetch, and returns the milliseconds until the frames with the answer and with the film.
+// Runs in the page: changes the prefetch, and returns the milliseconds until the frames with the answer and with the replay.
 async function action(value) {
   const side = document.querySelector(".side");
   const list = document.querySelector("select[aria-label^=Prefetch]");
@@ -40,9 +40,9 @@ async function timesMeasure(browser, file, out) {
     spawnSync(CRASHQ, ["run", file, ...words, "--set", `consumers.worker.prefetch=${value}`, "--out", out, "--force"]);
     turns.push([performance.now() - began, ...await page.evaluate(action, value)]);
   }
-  const [run, answer, film] = [0, 1, 2].map((column) => median(turns.map((times) => times[column])));
+  const [run, answer, replay] = [0, 1, 2].map((column) => median(turns.map((times) => times[column])));
   console.log(`${file}: run ${run.toFixed(0)} ms; answer ${answer.toFixed(0)} ms, ${(answer / run).toFixed(2)} times ` +
-    `(target: 1.5); player ${film.toFixed(0)} ms, ${(film / run).toFixed(2)} times`);
+    `(target: 1.5); player ${replay.toFixed(0)} ms, ${(replay / run).toFixed(2)} times`);
   server.kill();
   await page.close();
 }

@@ -51,11 +51,11 @@ for (const file of files(".html")) {
     await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
     assert.equal(await page.locator("article:not(:has(.overview)) details:not([open])").count(), 0);
     await page.locator("details").evaluateAll((sections) => sections.forEach((section) => { section.open = true; }));
-    for (const film of await page.locator(".film").all()) {
-      await film.locator("input").press("End");
-      const [now, end] = (await film.locator("output").innerText()).match(/[\d.]+/g).map(Number);
+    for (const replay of await page.locator(".film").all()) {
+      await replay.locator("input").press("End");
+      const [now, end] = (await replay.locator("output").innerText()).match(/[\d.]+/g).map(Number);
       assert.ok(Math.abs(now - end) < 1e-6);
-      await film.locator("input").fill("400");
+      await replay.locator("input").fill("400");
     }
     await assertReadable(page);
     await page.emulateMedia({ colorScheme: "dark" });
@@ -183,12 +183,12 @@ async function watch(page, button, tenths) {
   await page.clock.pauseAt(3600000);
   await button.dispatchEvent("click");
   while (seen.length < tenths) {
-    seen.push(await page.locator(".film").evaluate((film) => ({
-      time: parseFloat(film.querySelector("input").getAttribute("aria-valuetext")),
-      head: parseFloat(film.querySelector(".head").style.left),
-      candidate: film.querySelector(".node.candidate .name")?.textContent,
-      flying: film.querySelector(".flying text")?.textContent ?? "",
-      letter: film.querySelector(".flying.followed")?.getAttribute("transform"),
+    seen.push(await page.locator(".film").evaluate((replay) => ({
+      time: parseFloat(replay.querySelector("input").getAttribute("aria-valuetext")),
+      head: parseFloat(replay.querySelector(".head").style.left),
+      candidate: replay.querySelector(".node.candidate .name")?.textContent,
+      flying: replay.querySelector(".flying text")?.textContent ?? "",
+      letter: replay.querySelector(".flying.followed")?.getAttribute("transform"),
     })));
     await page.clock.fastForward(100);
   }
@@ -278,15 +278,15 @@ pageTest("the player of a real run follows its history", "live.html", async (pag
 
 pageTest("stepping shows each of six messages, and no label covers a name", "six.html", async (page) => {
   await page.locator(".film input").press("Home");
-  const { told, covered, labels } = await page.locator(".film").evaluate((film) => {
-    const next = [...film.querySelectorAll("button")].pop();
+  const { told, covered, labels } = await page.locator(".film").evaluate((replay) => {
+    const next = [...replay.querySelectorAll("button")].pop();
     const seen = { told: [], covered: [], labels: 0 };
-    const boxes = (selector) => [...film.querySelectorAll(selector)].filter((part) => part.tagName !== "text" || part.textContent)
+    const boxes = (selector) => [...replay.querySelectorAll(selector)].filter((part) => part.tagName !== "text" || part.textContent)
       .map((part) => part.getBoundingClientRect());
     while (next.getAttribute("aria-disabled") === "false") {
       next.click();
-      const now = film.querySelector("output").value.split(" of ")[0];
-      seen.told.push(...[...film.querySelectorAll(".events li")].map((item) => item.textContent).filter((text) => text.startsWith(now)));
+      const now = replay.querySelector("output").value.split(" of ")[0];
+      seen.told.push(...[...replay.querySelectorAll(".events li")].map((item) => item.textContent).filter((text) => text.startsWith(now)));
       seen.labels += boxes(".flying text").length;
       for (const a of boxes(".token > *")) {
         if (boxes(".name").some((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)) seen.covered.push(now);
@@ -324,10 +324,10 @@ pageTest("the player shows each partition with its group, and steps to each lost
   assert.deepEqual(heads.map((head) => /web\.1p(\d).* read by worker\.\d$/.exec(head)?.[1]), ["0", "1", "2"]);
   assert.match(await page.locator(".film .group").innerText(), /coordinated by n\d$/);
   await page.locator(".film input").press("Home");
-  const told = await page.locator(".film").evaluate((film) => {
-    const [next, lines] = [[...film.querySelectorAll("button")].pop(), new Set()];
+  const told = await page.locator(".film").evaluate((replay) => {
+    const [next, lines] = [[...replay.querySelectorAll("button")].pop(), new Set()];
     for (; next.getAttribute("aria-disabled") === "false"; next.click()) {
-      film.querySelectorAll(".events li").forEach((item) => lines.add(item.textContent));
+      replay.querySelectorAll(".events li").forEach((item) => lines.add(item.textContent));
     }
     return [...lines].filter((line) => line.includes("is confirmed")).length;
   });

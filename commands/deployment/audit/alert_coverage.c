@@ -355,7 +355,7 @@ int notices_status(const struct notices *notices)
 /* ---- the result ---- */
 
 /* An alert without a selector, such as a watchdog, reports nothing in production either. */
-static bool rules_leave_doubt(const struct notices *notices)
+static bool rules_are_inconclusive(const struct notices *notices)
 {
     for (guint i = 0; i < notices->rules->len; i++) {
         const struct alert_rule *rule = rule_at(notices, i);
@@ -385,10 +385,10 @@ static void json_failure(struct json *json, const struct notices *notices, const
                     name_offer(fired, g_array_index(alerts, struct alert, at).name);
         }
     }
-    bool doubt = problem != NULL || rules_leave_doubt(notices);
+    bool is_unknown = problem != NULL || rules_are_inconclusive(notices);
     json_open(json, NULL, '{');
     json_string(json, "name", trial->failure->name);
-    json_string(json, "verdict", latest_ns != NS_NEVER ? "reported" : doubt ? "unknown" : "missed");
+    json_string(json, "verdict", latest_ns != NS_NEVER ? "reported" : is_unknown ? "unknown" : "missed");
     json_number(json, "after", latest_ns != NS_NEVER ? in_seconds(latest_ns) : NAN);
     json_texts(json, "fired", fired);
     json_texts(json, "missed", missed);

@@ -52,13 +52,13 @@ static void faults_narrow(GPtrArray *faults, const struct scenario *scenario, ui
 
 struct listener {
     struct meter *meter;
-    bool struck;
+    bool injected;
 };
 
 static void listener_recorded(void *context, const struct history_event *event)
 {
     struct listener *listener = context;
-    listener->struck |= event->kind == HISTORY_FAULT_BEGINS;
+    listener->injected |= event->kind == HISTORY_FAULT_BEGINS;
     meter_recorded(listener->meter, event);
 }
 
@@ -103,7 +103,7 @@ static const char *scenario_watch(struct watched *watched, const struct scenario
     simulator_free(sim);
     meter_free(listener.meter);
     shape_free(shape);
-    return problem == NULL && scenario->fault_count > 0 && !listener.struck ? "the failure never occurred" : problem;
+    return problem == NULL && scenario->fault_count > 0 && !listener.injected ? "the failure never occurred" : problem;
 }
 
 struct watched watched_run(const struct audit_case *one, const struct watching *watching, uint32_t queue)

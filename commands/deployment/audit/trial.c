@@ -118,7 +118,7 @@ static void run_read(struct audit_case *one, const struct experiment *experiment
                       g_strdup_printf("the run stopped, so the table lacks it: %s", run->failure));
         return;
     }
-    if (scenario->fault_count > 0 && !run->faults[0].struck) {
+    if (scenario->fault_count > 0 && !run->faults[0].injected) {
         problem_offer(one, run->seed, OUTCOME_UNTESTED,
                       g_strdup("the failure never occurred, so the table lacks this run"));
         return;

@@ -280,13 +280,13 @@ static void animation_send(const char *directory)
         return;
     struct json json = line_begin("picture");
     g_autoptr(GPtrArray) omissions = g_ptr_array_new();
-    bool follows_film = false;
+    bool follows_animation = false;
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
         if (block->kind == BLOCK_POSTER || block->kind == BLOCK_ANIMATION)
             json_string(&json, block->kind == BLOCK_ANIMATION ? "film" : "why", block->text);
-        follows_film = block->kind == BLOCK_ANIMATION || (follows_film && block->kind == BLOCK_NOTE);
-        if (follows_film && block->kind == BLOCK_NOTE)
+        follows_animation = block->kind == BLOCK_ANIMATION || (follows_animation && block->kind == BLOCK_NOTE);
+        if (follows_animation && block->kind == BLOCK_NOTE)
             g_ptr_array_add(omissions, block->text);
     }
     if (omissions->len > 0) /* the last note describes the method */

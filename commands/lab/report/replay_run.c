@@ -19,7 +19,7 @@
 
 /* ---- simulated runs ---- */
 
-struct filming {
+struct replay {
     struct recorder *recorder;
     struct animation *animation;
     struct animation_tape tape;
@@ -28,34 +28,34 @@ struct filming {
     struct message message;       /* the first lost one, or else that of this violation */
 };
 
-static void filming_event(void *context, const struct event *event)
+static void replay_event(void *context, const struct event *event)
 {
-    struct filming *filming = context;
-    animation_event(filming->animation, event);
-    tape_event(&filming->tape, event);
+    struct replay *replay = context;
+    animation_event(replay->animation, event);
+    tape_event(&replay->tape, event);
 }
 
-static void filming_transfer(void *context, const struct transfer *transfer)
+static void replay_transfer(void *context, const struct transfer *transfer)
 {
-    tape_transfer(&((struct filming *)context)->tape, transfer);
+    tape_transfer(&((struct replay *)context)->tape, transfer);
 }
 
-static void filming_recorded(void *context, const struct history_event *event)
+static void replay_recorded(void *context, const struct history_event *event)
 {
-    struct filming *filming = context;
-    animation_recorded(filming->animation, event);
-    if (event->kind == HISTORY_BREACH && !properties_any(filming->violated)) {
-        filming->violated = event->verdict->violated;
-        filming->message = event->verdict->violation;
+    struct replay *replay = context;
+    animation_recorded(replay->animation, event);
+    if (event->kind == HISTORY_BREACH && !properties_any(replay->violated)) {
+        replay->violated = event->verdict->violated;
+        replay->message = event->verdict->violation;
     }
 }
 
-static bool filming_paused(void *context, struct repetition *repetition)
+static bool replay_paused(void *context, struct repetition *repetition)
 {
-    const struct filming *filming = context;
-    animation_sample(filming->animation,
+    const struct replay *replay = context;
+    animation_sample(replay->animation,
                      repetition->status == SIMULATOR_RUNNING ? repetition->until_ns : repetition->now_ns);
-    repetition->until_ns += filming->step_ns;
+    repetition->until_ns += replay->step_ns;
     return !cli_interrupted();
 }
 
@@ -71,27 +71,27 @@ static int64_t sample_step(const struct subject *subject)
 }
 
 /* Returns whether it had the stored events, and counted the stored losses. */
-static bool filming_run(struct filming *filming, const struct subject *subject, const struct trace_source *source)
+static bool replay_record(struct replay *replay, const struct subject *subject, const struct trace_source *source)
 {
-    struct repetition repetition = {.recorder = filming->recorder,
-                                    .story = story_new(source->shape, filming_event, filming),
-                                    .transfer = subject->wishes.slider ? filming_transfer : NULL,
-                                    .followed = &filming->tape.followed,
-                                    .recorded = filming_recorded,
-                                    .context = filming,
-                                    .paused = filming_paused};
+    struct repetition repetition = {.recorder = replay->recorder,
+                                    .story = story_new(source->shape, replay_event, replay),
+                                    .transfer = subject->wishes.slider ? replay_transfer : NULL,
+                                    .followed = &replay->tape.followed,
+                                    .recorded = replay_recorded,
+                                    .context = replay,
+                                    .paused = replay_paused};
     g_free(repetition_run(&repetition, source));
     story_free(repetition.story);
     if (repetition.status != SIMULATOR_DONE) {
         repetition.totals.simulated_ns = repetition.now_ns;
-        recorder_sink(filming->recorder,
+        recorder_sink(replay->recorder,
                       &(struct history_event){.time_ns = repetition.now_ns, .kind = HISTORY_PHASE, .value = PHASE_END});
     }
-    struct measures *measures = recorder_measures(filming->recorder, &repetition.totals);
+    struct measures *measures = recorder_measures(replay->recorder, &repetition.totals);
     const struct witness *witness = measures_witness(measures, "messages.lost");
     double lost = fmax(0, measures_get(measures, "messages.lost").value);
     if (lost > 0 && witness != NULL)
-        filming->message = witness->message;
+        replay->message = witness->message;
     measures_free(measures);
     return field_is(subject->result, "fingerprint", repetition.fingerprint) &&
            lost == fmax(0, field_number(subject->result, "messages.lost"));
@@ -111,28 +111,27 @@ static bool violation_is_stored(const struct subject *subject, struct property_s
 static bool stored_replay(const struct subject *subject, struct stored_run *run, const char *of)
 {
     struct trace_source source = stored_run_source(run);
-    struct filming filming = {.recorder = recorder_new(run->scenario, run->shape->node_count, run->shape->client_count),
-                              .tape =
-                                  subject->wishes.slider ? tape_new(subject, run->shape) : (struct animation_tape){0},
-                              .step_ns = sample_step(subject)};
-    filming.animation = animation_new(subject, run->shape, filming.recorder);
-    bool same = filming_run(&filming, subject, &source);
+    struct replay replay = {.recorder = recorder_new(run->scenario, run->shape->node_count, run->shape->client_count),
+                            .tape = subject->wishes.slider ? tape_new(subject, run->shape) : (struct animation_tape){0},
+                            .step_ns = sample_step(subject)};
+    replay.animation = animation_new(subject, run->shape, replay.recorder);
+    bool same = replay_record(&replay, subject, &source);
     bool lost = field_number(subject->result, "messages.lost") > 0;
     guint blocks = subject->report->blocks->len;
     bool tells = same && subject->wishes.stories;
     bool loss_told = tells && failure_stories_add(subject, run->scenario, of);
     bool told = subject->report->blocks->len > blocks;
-    if (tells && (lost ? !loss_told : !told && violation_is_stored(subject, filming.violated))) {
+    if (tells && (lost ? !loss_told : !told && violation_is_stored(subject, replay.violated))) {
         report_add(subject->report, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "violated guarantee", of)
             ->detail = lost;
-        story_add(subject, &source, &filming.message);
+        story_add(subject, &source, &replay.message);
     }
     if (same && subject->wishes.slider) {
-        g_autofree char *step = value_words(MEASURE_SECONDS, (double)filming.step_ns / (double)NS_PER_S);
-        logs_replay(filming.animation, &filming.tape, &source, filming.recorder,
-                    lost ? &filming.message : &(struct message){0});
+        g_autofree char *step = value_words(MEASURE_SECONDS, (double)replay.step_ns / (double)NS_PER_S);
+        logs_replay(replay.animation, &replay.tape, &source, replay.recorder,
+                    lost ? &replay.message : &(struct message){0});
         report_add(subject->report, BLOCK_SECTION, SLIDER_HEADING "%s", of);
-        animation_add(filming.animation, subject, of);
+        animation_add(replay.animation, subject, of);
         report_add(subject->report, BLOCK_NOTE,
                    "Seed %" G_GUINT64_FORMAT ", simulated again with the stored fingerprint. Each node that considers "
                    "itself a leader is shown as one. Lengths are those that the newest leader, or the fullest active "
@@ -140,9 +139,9 @@ static bool stored_replay(const struct subject *subject, struct stored_run *run,
                    "log of a quorum queue shows the entries that the replica has applied.",
                    source.seed, step);
     }
-    tape_clear(&filming.tape);
-    animation_free(filming.animation);
-    recorder_free(filming.recorder);
+    tape_clear(&replay.tape);
+    animation_free(replay.animation);
+    recorder_free(replay.recorder);
     return same;
 }
 

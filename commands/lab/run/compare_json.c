@@ -94,7 +94,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         harm_json(json, experiment);
         failures_json(json, experiment);
         idle_json(json, experiment);
-        experiment_struck_json(json, experiment);
+        experiment_injected_json(json, experiment);
         json_close(json, '}');
     }
     json_close(json, ']');

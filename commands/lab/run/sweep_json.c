@@ -49,7 +49,7 @@ static void json_point(struct json *json, const struct sweep *sweep, const struc
     failures_json(json, experiment);
     harm_json(json, experiment);
     idle_json(json, experiment);
-    experiment_struck_json(json, experiment);
+    experiment_injected_json(json, experiment);
     engine_json(json, experiment->shape, true);
     caveats_json(json, experiment);
     json_open(json, "measures", '{');

@@ -327,7 +327,7 @@ static int hunt_start(struct hunt *hunt, const char *subject)
     int status = hunt->request->shards.number > 0 ? hunt_shard(hunt) : hunt_in_directory(hunt, hunt->request);
     g_free(hunt->untested);
     g_free(hunt->risk);
-    injected_clear(&hunt->struck);
+    injected_clear(&hunt->injected);
     return status;
 }
 

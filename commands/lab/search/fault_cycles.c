@@ -99,11 +99,11 @@ static bool queues_survive(const struct scenario *base, const char *faults)
 {
     struct tree_node *tree = tree_copy(base->tree);
     tree_put(tree, "faults", yaml_read(faults));
-    struct scenario *struck = tree_load(base->file, tree);
+    struct scenario *with_faults = tree_load(base->file, tree);
     tree_free(tree);
-    if (struck == NULL)
+    if (with_faults == NULL)
         return false;
-    struct world_shape *before = shape_new(base, SHAPE_RUN), *after = shape_new(struck, SHAPE_RUN);
+    struct world_shape *before = shape_new(base, SHAPE_RUN), *after = shape_new(with_faults, SHAPE_RUN);
     bool survive = properties_has(after->promised, PROPERTY_DURABILITY);
     for (uint32_t i = 0; i < base->queue_count; i++)
         survive &= properties_has(after->oracle_queue[i].promised, PROPERTY_DURABILITY) ||

@@ -48,7 +48,7 @@ struct hunt {
     const struct swarm *swarm;       /* NULL without it */
     char digest[33];                 /* of the scenario, or of the fixed keys */
     struct risk *risk;               /* with --swarm, it has no queues */
-    struct struck struck;            /* lacks the seeds that an earlier release ran */
+    struct injected_faults injected; /* lacks the seeds that an earlier release ran */
     guint64 testing;                 /* of these, the seeds that tested all promises and expectations */
     char *untested;                  /* if none did: the reason, once the search has ended */
     guint64 from, runs;              /* first seed; finished runs */

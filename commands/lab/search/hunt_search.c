@@ -23,7 +23,7 @@ struct outcome {
     char *risk;  /* see risk_word(); NULL: no scenario was drawn */
     struct mark_set marks;
     guint64 events, fingerprint;
-    char *struck;   /* see injected_word(); NULL: no scenario was drawn */
+    char *injected; /* see injected_word(); NULL: no scenario was drawn */
     bool counts;    /* for the bound */
     bool tests;     /* all promises and expectations; a drawn scenario: a fault struck, or it lists none */
     gboolean named; /* a property or an expectation failed */
@@ -71,15 +71,15 @@ static struct outcome outcome_of_real_run(const struct world_shape *shape, guint
     if (result == NULL)
         return (struct outcome){0};
     struct failure failure = {0};
-    g_autofree char *untested = untested_reason(shape, result), *struck = injected_word(shape->scenario, result);
+    g_autofree char *untested = untested_reason(shape, result), *injected = injected_word(shape->scenario, result);
     struct outcome outcome = {.events = result->totals.events,
                               .risk = risk_word(shape->scenario, result),
-                              .struck = g_strdup(!drawn                        ? struck
-                                                 : strchr(struck, '1') != NULL ? "1"
-                                                                               : "0"),
+                              .injected = g_strdup(!drawn                          ? injected
+                                                   : strchr(injected, '1') != NULL ? "1"
+                                                                                   : "0"),
                               .tests = untested == NULL && result->failure == NULL,
                               .named = failure_find(shape, result, FALSE, &failure)};
-    outcome.counts = outcome.tests && strchr(outcome.struck, '0') == NULL;
+    outcome.counts = outcome.tests && strchr(outcome.injected, '0') == NULL;
     bool open = result->failure != NULL || properties_any(result->totals.pending);
     bool has_workload = result->history->operations != NULL || real_workload_command(shape->scenario) != NULL;
     bool mixes_faults = drawn && failure.known == NULL && (shape->node_count > 1 || !has_workload);
@@ -118,9 +118,10 @@ static struct outcome outcome_of_result(const struct world_shape *shape, struct 
     struct outcome outcome = {
         .marks = result->totals.marks, .events = result->totals.events, .fingerprint = result->totals.fingerprint.low};
     outcome.risk = risk_word(shape->scenario, result);
-    outcome.struck = injected_word(shape->scenario, result);
+    outcome.injected = injected_word(shape->scenario, result);
     g_autofree char *untested = drawn ? NULL : untested_reason(shape, result);
-    outcome.tests = drawn ? strchr(outcome.struck, '1') != NULL || shape->scenario->fault_count == 0 : untested == NULL;
+    outcome.tests =
+        drawn ? strchr(outcome.injected, '1') != NULL || shape->scenario->fault_count == 0 : untested == NULL;
     outcome.counts =
         run_counts(shape->scenario, result) && (untested == NULL || run_decides_expectations(shape->scenario, result));
     gboolean limit = result->failure != NULL && !result->broken;
@@ -147,7 +148,7 @@ static void outcome_clear(struct outcome *outcome)
 {
     g_clear_pointer(&outcome->cause, g_free);
     g_clear_pointer(&outcome->risk, g_free);
-    g_clear_pointer(&outcome->struck, g_free);
+    g_clear_pointer(&outcome->injected, g_free);
     g_clear_pointer(&outcome->known, g_free);
     g_clear_pointer(&outcome->draft, g_free);
     g_clear_pointer(&outcome->excused, g_free);
@@ -281,7 +282,7 @@ static char *outcome_write(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struc
     if (outcome->branching.futures > 0)
         g_string_append_printf(record, ";%" PRIu64 ";%" PRIu64 ";%u", outcome->branching.futures,
                                outcome->branching.events, outcome->branching.failed);
-    g_string_append_printf(record, " %s %s%s%s%s%s %s %s", outcome->struck != NULL ? outcome->struck : "",
+    g_string_append_printf(record, " %s %s%s%s%s%s %s %s", outcome->injected != NULL ? outcome->injected : "",
                            outcome->named ? "n" : "", outcome->counts ? "c" : "", outcome->tests ? "t" : "",
                            outcome->checks.with_a_round ? "r" : "", outcome->checks.skipped ? "s" : "",
                            outcome->risk != NULL ? outcome->risk : "", outcome->cause);
@@ -336,7 +337,7 @@ static void *outcome_read(G_GNUC_UNUSED void *search, G_GNUC_UNUSED const struct
     struct outcome outcome = {.marks = marks_read(words[0]),
                               .fingerprint = number_at(words[0], 2, 16),
                               .events = g_ascii_strtoull(words[1], NULL, 10),
-                              .struck = g_strdup(words[2]),
+                              .injected = g_strdup(words[2]),
                               .counts = strchr(words[3], 'c') != NULL,
                               .tests = strchr(words[3], 't') != NULL,
                               .named = strchr(words[3], 'n') != NULL,
@@ -380,7 +381,7 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
         if (!g_strv_contains((const char *const *)name + 1, *name))
             hunt_group_add(hunt->excused, &(struct group){.cause = *name, .seeds = 1, .first = seed});
     risk_add(hunt->risk, outcome->risk != NULL ? outcome->risk : "");
-    injected_add(&hunt->struck, outcome->struck != NULL ? outcome->struck : "", outcome->counts);
+    injected_add(&hunt->injected, outcome->injected != NULL ? outcome->injected : "", outcome->counts);
     hunt->testing += outcome->tests;
     hunt->fingerprint = digest_u64(hunt->fingerprint, outcome->fingerprint);
     hunt->checks.seeds += outcome->checks.seeds;
@@ -396,10 +397,10 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
 /* Sets `untested`. The journal holds no reasons, so this repeats the first seed that was counted. */
 static void untested_find(struct hunt *hunt)
 {
-    if (hunt->testing > 0 || hunt->struck.runs == 0 || hunt_generates(hunt) || hunt_failures(hunt) > 0 ||
+    if (hunt->testing > 0 || hunt->injected.runs == 0 || hunt_generates(hunt) || hunt_failures(hunt) > 0 ||
         (hunt_is_real(hunt) && cli_interrupted()))
         return;
-    guint64 seed = hunt->from + hunt->runs - hunt->struck.runs;
+    guint64 seed = hunt->from + hunt->runs - hunt->injected.runs;
     struct run_result *result = run_one_bounded(hunt->shape, seed, G_MAXUINT64);
     hunt->untested = untested_reason(hunt->shape, result);
     run_result_free(result);

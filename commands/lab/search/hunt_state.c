@@ -104,8 +104,8 @@ static const struct scenario *hunt_faults(const struct hunt *hunt)
 /* What no seed has tested, or NULL. Free it with g_free(). */
 static char *hunt_vacuous(const struct hunt *hunt)
 {
-    int fault = injected_never(hunt_scenario(hunt), &hunt->struck);
-    if (hunt->struck.runs == 0)
+    int fault = injected_never(hunt_scenario(hunt), &hunt->injected);
+    if (hunt->injected.runs == 0)
         return NULL;
     if (fault >= 0)
         return g_strdup_printf("the fault '%s' never occurred. 'crashq run' shows why",
@@ -180,7 +180,7 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     for (uint32_t queue = 0; scenario != NULL && queue < risk->queue_count; queue++) {
         json_open(json, NULL, '{');
         json_string(json, "name", scenario->queues[queue].name);
-        json_unsigned(json, "struck", risk->queues[queue].struck);
+        json_unsigned(json, "struck", risk->queues[queue].injected);
         json_unsigned(json, "empty", risk->queues[queue].empty);
         json_close(json, '}');
     }
@@ -314,7 +314,7 @@ char *hunt_json(const struct hunt *hunt)
     if (hunt_labels(hunt))
         json_excused(&json, hunt->excused);
     json_risk(&json, hunt_scenario(hunt), hunt->risk);
-    injected_json(&json, hunt_faults(hunt), &hunt->struck);
+    injected_json(&json, hunt_faults(hunt), &hunt->injected);
     json_unsigned(&json, "runs_testing_all", hunt->testing);
     if (hunt->swarm != NULL)
         json_swarm(&json, hunt);
@@ -437,7 +437,7 @@ static gboolean risk_read(struct risk *risk, struct json_object *tree)
         return TRUE;
     for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
         struct json_object *entry = field_item(tree, "at_risk.queues", queue);
-        if (!number_read(entry, "struck", &risk->queues[queue].struck) ||
+        if (!number_read(entry, "struck", &risk->queues[queue].injected) ||
             !number_read(entry, "empty", &risk->queues[queue].empty))
             return FALSE;
     }
@@ -491,8 +491,8 @@ static gboolean state_take(struct hunt *hunt, struct json_object *tree)
     if ((!field_is(tree, "digest", hunt->digest) && !other_release_continues(hunt, tree)) ||
         !number_read(tree, "seed", &hunt->from) || !field_whole(tree, "runs", 0, G_MAXINT64, &hunt->runs))
         return FALSE;
-    if (!injected_read(tree, hunt_faults(hunt), &hunt->struck) || hunt->struck.runs > hunt->runs ||
-        (hunt->struck.runs > 0 && !field_whole(tree, "runs_testing_all", 0, hunt->struck.runs, &hunt->testing)))
+    if (!injected_read(tree, hunt_faults(hunt), &hunt->injected) || hunt->injected.runs > hunt->runs ||
+        (hunt->injected.runs > 0 && !field_whole(tree, "runs_testing_all", 0, hunt->injected.runs, &hunt->testing)))
         return FALSE;
     if (hunt->swarm != NULL && !swarm_read(hunt, tree))
         return FALSE;

@@ -138,7 +138,7 @@ char *tune_refusal(const struct tune *tune, const struct scenario *point)
 
 /* Why the value of a candidate cannot be ranked; NULL: it can. The race sees a value as far as it was measured, so a
  * candidate cannot win if its bounds permit a worse one. */
-static char *value_doubt(const struct tune *tune, const struct experiment *experiment)
+static char *unranked_reason(const struct tune *tune, const struct experiment *experiment)
 {
     struct interval value = estimate_interval(experiment, tune->path);
     if (value.count == 0)
@@ -158,7 +158,7 @@ static void contender_judge(struct tune *tune, struct contender *contender, stru
     if (judgements_rank(judged)->outcome == OUTCOME_BUG)
         judgement_add(tune->judgements, OUTCOME_BUG, NULL, NULL);
     if (complete && vacuous == NULL)
-        vacuous = value_doubt(tune, experiment);
+        vacuous = unranked_reason(tune, experiment);
     contender->reason = tune_refusal(tune, experiment->scenario);
     contender->excluded = contender->reason != NULL;
     if (contender->reason == NULL && !stopped)

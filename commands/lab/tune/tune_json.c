@@ -196,7 +196,7 @@ static char *tune_json_with(const struct tune *tune, char **conclusion)
         json_string(&json, "winner", NULL);
     if (tune->winner != NULL) {
         idle_json(&json, tune->confirmed);
-        experiment_struck_json(&json, tune->confirmed);
+        experiment_injected_json(&json, tune->confirmed);
     }
     json_contenders(&json, tune);
     return json_finish(&json);

@@ -146,16 +146,16 @@ void caveats_json(struct json *json, const struct experiment *experiment)
     bool doubtful = false, unmodelled = false;
     json_open(json, "doubts", '[');
     if (scenario->profile != NULL && !scenario_is_real(scenario)) {
-        g_autofree bool *struck = g_new0(bool, scenario->fault_count + 1);
+        g_autofree bool *injected = g_new0(bool, scenario->fault_count + 1);
         for (guint run = 0; run < experiment->results->len; run++)
             for (uint32_t i = 0; i < scenario->fault_count; i++)
-                struck[i] |= ((const struct run_result *)experiment->results->pdata[run])->faults[i].struck != 0;
+                injected[i] |= ((const struct run_result *)experiment->results->pdata[run])->faults[i].injected != 0;
         unsigned unmet = situations_unmet(experiment);
-        g_autoptr(GPtrArray) sentences = evidence_caveats(scenario, struck, unmet);
+        g_autoptr(GPtrArray) sentences = evidence_caveats(scenario, injected, unmet);
         for (guint i = 0; i < sentences->len; i++)
             json_string(json, NULL, sentences->pdata[i]);
         doubtful = sentences->len > 0;
-        unmodelled = doubtful && evidence_has_gap(scenario, struck, unmet);
+        unmodelled = doubtful && evidence_has_gap(scenario, injected, unmet);
     }
     json_close(json, ']');
     if (unmodelled)

@@ -154,9 +154,9 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
 
 static char *vacuous_fault(const struct experiment *experiment)
 {
-    struct struck struck = injected_of(experiment);
-    int fault = injected_never(experiment->scenario, &struck);
-    injected_clear(&struck);
+    struct injected_faults injected = injected_of(experiment);
+    int fault = injected_never(experiment->scenario, &injected);
+    injected_clear(&injected);
     if (fault < 0)
         return NULL;
     g_autofree char *reason = skipped_text(experiment, (guint)fault);

@@ -126,7 +126,7 @@ char *resume_scenario_digest(const struct scenario *scenario);
 struct json;
 
 struct queue_risk {
-    guint64 struck; /* runs in which it confirmed messages and a fault hit one of its nodes */
+    guint64 injected; /* runs in which it confirmed messages and a fault hit one of its nodes */
     guint64 empty;  /* those of them in which no confirmed message was waiting then */
 };
 
@@ -161,26 +161,26 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
 struct json;
 struct json_object;
 
-struct struck {
+struct injected_faults {
     guint64 runs, any, counted; /* all; those in which a fault struck; those that count */
     GArray *by_fault;           /* guint64: the runs in which each listed fault struck; may end early, or be NULL */
 };
 
-void injected_clear(struct struck *struck);
+void injected_clear(struct injected_faults *injected);
 
 bool run_counts(const struct scenario *scenario, const struct run_result *result);
 /* One run as a word, which a journal can hold: a digit for each listed fault, 1 if it struck. Free it with g_free(). */
 char *injected_word(const struct scenario *scenario, const struct run_result *result);
-void injected_add(struct struck *struck, const char *word, bool counts);
-struct struck injected_of(const struct experiment *experiment);
+void injected_add(struct injected_faults *injected, const char *word, bool counts);
+struct injected_faults injected_of(const struct experiment *experiment);
 /* The position of the first fault that struck in no run; -1: there is none. */
-int injected_never(const struct scenario *scenario, const struct struck *struck);
+int injected_never(const struct scenario *scenario, const struct injected_faults *injected);
 
 /* Writes the member `struck`. Without a scenario, each run had its own faults. */
-void injected_json(struct json *json, const struct scenario *scenario, const struct struck *struck);
-void experiment_struck_json(struct json *json, const struct experiment *experiment);
+void injected_json(struct json *json, const struct scenario *scenario, const struct injected_faults *injected);
+void experiment_injected_json(struct json *json, const struct experiment *experiment);
 /* Reads that member, which results of earlier releases lack. False: it is damaged. */
-bool injected_read(struct json_object *result, const struct scenario *scenario, struct struck *ret);
+bool injected_read(struct json_object *result, const struct scenario *scenario, struct injected_faults *ret);
 
 /* ---- timeouts.c ---- */
 

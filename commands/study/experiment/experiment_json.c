@@ -277,7 +277,7 @@ char *report_json(const struct experiment *experiment, const struct run_result *
     json_measures(&json, result->measures, wall ? (double)result->wall_us / 1e6 : NAN);
     first_lost_json(&json, experiment, result->measures);
     idle_json(&json, experiment);
-    experiment_struck_json(&json, experiment);
+    experiment_injected_json(&json, experiment);
     rows_json(&json, result->measures);
     summary_json(&json, experiment);
     return json_finish(&json);

@@ -195,7 +195,7 @@ void experiment_judge(struct experiment *experiment)
     }
     g_clear_pointer(&experiment->expectations, g_array_unref);
     experiment->expectations = expect_judge(experiment->scenario, runs, seeds, count);
-    experiment_doubt_artefacts(experiment);
+    experiment_flag_artefacts(experiment);
 }
 
 void experiment_free(struct experiment *experiment)

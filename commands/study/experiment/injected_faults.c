@@ -18,10 +18,10 @@ static bool fault_is_further_part(const struct scenario *scenario, guint fault)
 void fault_outcomes_note(struct fault_outcome *outcomes, const struct history_event *event)
 {
     if (event->kind == HISTORY_FAULT_BEGINS)
-        outcomes[event->fault].struck = 1;
+        outcomes[event->fault].injected = 1;
     if (event->kind == HISTORY_FAULT_SKIPPED && outcomes[event->fault].reason == 0)
-        outcomes[event->fault] =
-            (struct fault_outcome){outcomes[event->fault].struck, (uint16_t)event->value, event->actor, event->time_ns};
+        outcomes[event->fault] = (struct fault_outcome){outcomes[event->fault].injected, (uint16_t)event->value,
+                                                        event->actor, event->time_ns};
 }
 
 char *injected_word(const struct scenario *scenario, const struct run_result *result)
@@ -30,7 +30,7 @@ char *injected_word(const struct scenario *scenario, const struct run_result *re
     for (guint fault = 0, listed = 0; fault < scenario->fault_count; fault++) {
         if (!fault_is_further_part(scenario, fault))
             word[listed++] = '0';
-        if (result->faults[fault].struck)
+        if (result->faults[fault].injected)
             word[listed - 1] = '1';
     }
     return word;
@@ -42,58 +42,58 @@ bool run_counts(const struct scenario *scenario, const struct run_result *result
     return strchr(word, '0') == NULL && result->failure == NULL;
 }
 
-static guint64 *injected_count_at(struct struck *struck, guint listed)
+static guint64 *injected_count_at(struct injected_faults *injected, guint listed)
 {
-    if (struck->by_fault == NULL)
-        struck->by_fault = g_array_new(FALSE, TRUE, sizeof(guint64));
-    g_array_set_size(struck->by_fault, MAX(struck->by_fault->len, listed + 1));
-    return &g_array_index(struck->by_fault, guint64, listed);
+    if (injected->by_fault == NULL)
+        injected->by_fault = g_array_new(FALSE, TRUE, sizeof(guint64));
+    g_array_set_size(injected->by_fault, MAX(injected->by_fault->len, listed + 1));
+    return &g_array_index(injected->by_fault, guint64, listed);
 }
 
-static guint64 injected_count(const struct struck *struck, guint listed)
+static guint64 injected_count(const struct injected_faults *injected, guint listed)
 {
-    const GArray *counts = struck->by_fault;
+    const GArray *counts = injected->by_fault;
     return counts != NULL && listed < counts->len ? g_array_index(counts, guint64, listed) : 0;
 }
 
-void injected_add(struct struck *struck, const char *word, bool counts)
+void injected_add(struct injected_faults *injected, const char *word, bool counts)
 {
-    struck->runs++;
-    struck->any += strchr(word, '1') != NULL;
-    struck->counted += counts;
+    injected->runs++;
+    injected->any += strchr(word, '1') != NULL;
+    injected->counted += counts;
     for (guint listed = 0; word[listed] != '\0'; listed++)
-        *injected_count_at(struck, listed) += word[listed] == '1';
+        *injected_count_at(injected, listed) += word[listed] == '1';
 }
 
-void injected_clear(struct struck *struck)
+void injected_clear(struct injected_faults *injected)
 {
-    g_clear_pointer(&struck->by_fault, g_array_unref);
+    g_clear_pointer(&injected->by_fault, g_array_unref);
 }
 
-struct struck injected_of(const struct experiment *experiment)
+struct injected_faults injected_of(const struct experiment *experiment)
 {
-    struct struck struck = {0};
+    struct injected_faults injected = {0};
     for (guint i = 0; i < experiment->results->len; i++) {
         g_autofree char *word = injected_word(experiment->scenario, experiment->results->pdata[i]);
-        injected_add(&struck, word, run_counts(experiment->scenario, experiment->results->pdata[i]));
+        injected_add(&injected, word, run_counts(experiment->scenario, experiment->results->pdata[i]));
     }
-    return struck;
+    return injected;
 }
 
-int injected_never(const struct scenario *scenario, const struct struck *struck)
+int injected_never(const struct scenario *scenario, const struct injected_faults *injected)
 {
     for (guint fault = 0, listed = 0; scenario != NULL && fault < scenario->fault_count; fault++)
-        if (!fault_is_further_part(scenario, fault) && injected_count(struck, listed++) == 0)
+        if (!fault_is_further_part(scenario, fault) && injected_count(injected, listed++) == 0)
             return (int)fault;
     return -1;
 }
 
-void injected_json(struct json *json, const struct scenario *scenario, const struct struck *struck)
+void injected_json(struct json *json, const struct scenario *scenario, const struct injected_faults *injected)
 {
     json_open(json, "struck", '{');
-    json_unsigned(json, "of_runs", struck->runs);
-    json_unsigned(json, "in_runs", struck->any);
-    json_unsigned(json, "counted", struck->counted);
+    json_unsigned(json, "of_runs", injected->runs);
+    json_unsigned(json, "in_runs", injected->any);
+    json_unsigned(json, "counted", injected->counted);
     if (scenario != NULL) {
         json_open(json, "faults", '[');
         for (guint fault = 0, listed = 0; fault < scenario->fault_count; fault++) {
@@ -102,7 +102,7 @@ void injected_json(struct json *json, const struct scenario *scenario, const str
             json_open(json, NULL, '{');
             json_string(json, "fault", scenario->faults[fault].name);
             json_string(json, "action", scenario->faults[fault].kind->keys[0].name);
-            json_unsigned(json, "in_runs", injected_count(struck, listed++));
+            json_unsigned(json, "in_runs", injected_count(injected, listed++));
             json_close(json, '}');
         }
         json_close(json, ']');
@@ -110,29 +110,29 @@ void injected_json(struct json *json, const struct scenario *scenario, const str
     json_close(json, '}');
 }
 
-void experiment_struck_json(struct json *json, const struct experiment *experiment)
+void experiment_injected_json(struct json *json, const struct experiment *experiment)
 {
-    struct struck struck = injected_of(experiment);
-    injected_json(json, experiment->scenario, &struck);
-    injected_clear(&struck);
+    struct injected_faults injected = injected_of(experiment);
+    injected_json(json, experiment->scenario, &injected);
+    injected_clear(&injected);
 }
 
-bool injected_read(struct json_object *result, const struct scenario *scenario, struct struck *ret)
+bool injected_read(struct json_object *result, const struct scenario *scenario, struct injected_faults *ret)
 {
     struct json_object *stored = field(result, "struck");
-    struct struck struck = {0};
-    bool whole = field_whole(stored, "of_runs", 0, G_MAXINT64, &struck.runs) &&
-                 field_whole(stored, "in_runs", 0, struck.runs, &struck.any) &&
-                 field_whole(stored, "counted", 0, struck.runs, &struck.counted);
+    struct injected_faults injected = {0};
+    bool whole = field_whole(stored, "of_runs", 0, G_MAXINT64, &injected.runs) &&
+                 field_whole(stored, "in_runs", 0, injected.runs, &injected.any) &&
+                 field_whole(stored, "counted", 0, injected.runs, &injected.counted);
     for (guint fault = 0, listed = 0; whole && scenario != NULL && fault < scenario->fault_count; fault++) {
         if (fault_is_further_part(scenario, fault))
             continue;
-        guint64 *count = injected_count_at(&struck, listed);
-        whole = field_whole(field_item(stored, "faults", listed++), "in_runs", 0, struck.any, count);
+        guint64 *count = injected_count_at(&injected, listed);
+        whole = field_whole(field_item(stored, "faults", listed++), "in_runs", 0, injected.any, count);
     }
     if (whole)
-        *ret = struck;
+        *ret = injected;
     else
-        injected_clear(&struck);
+        injected_clear(&injected);
     return whole || stored == NULL;
 }

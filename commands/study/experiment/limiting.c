@@ -159,7 +159,7 @@ static bool depends_on_delays(const char *measure)
     return true;
 }
 
-void experiment_doubt_artefacts(struct experiment *experiment)
+void experiment_flag_artefacts(struct experiment *experiment)
 {
     for (guint limit = 0; limit < LIMITS; limit++) {
         if (limit_rows[limit].lift != NULL || mean_held_s(experiment, limit) == 0)

@@ -26,7 +26,7 @@ void experiment_find_limit(struct experiment *experiment);
 /* The same for the few experiments of a comparison or a sweep in which limits held work back longest. */
 void experiments_find_limits(const GPtrArray *experiments);
 /* Changes the verdicts of the expectations that an artefact could have affected. */
-void experiment_doubt_artefacts(struct experiment *experiment);
+void experiment_flag_artefacts(struct experiment *experiment);
 /* Writes the member `limits`, unless no limit held work back. */
 void limits_json(struct json *json, const struct experiment *experiment);
 

@@ -55,7 +55,7 @@ void risk_add(struct risk *risk, const char *word)
         risk->runs_with_harm[kind] += harms >> kind & 1;
     risk->runs_with_loss += word[0] == LOSS;
     for (uint32_t queue = 0; queue < risk->queue_count && word[queue] != '\0'; queue++) {
-        risk->queues[queue].struck += word[queue + 1] == EMPTY || word[queue + 1] == WAITING;
+        risk->queues[queue].injected += word[queue + 1] == EMPTY || word[queue + 1] == WAITING;
         risk->queues[queue].empty += word[queue + 1] == EMPTY;
     }
 }
@@ -72,7 +72,7 @@ void risk_json(struct json *json, const struct scenario *scenario, const struct 
 {
     uint32_t first = 0, count = 0;
     for (uint32_t queue = 0; queue < risk->queue_count && !risk_has_loss(risk); queue++)
-        if (2 * risk->queues[queue].empty > risk->queues[queue].struck && count++ == 0)
+        if (2 * risk->queues[queue].empty > risk->queues[queue].injected && count++ == 0)
             first = queue;
     const char *consumer = NULL;
     for (uint32_t i = scenario->consumer_count; i-- > 0;)

@@ -27,7 +27,7 @@ struct breach {      /* the first violation of a property; without one, its firs
 enum { SKIP_UNREAD = SKIP_NO_DATA + 1, SKIP_UNUSED };
 
 struct fault_outcome { /* in one run */
-    uint16_t struck;   /* 1: at least once */
+    uint16_t injected; /* 1: at least once */
     uint16_t reason;   /* enum fault_skip of the first occurrence without effect; 0: none */
     uint32_t actor;    /* ... and its target and time */
     int64_t time_ns;

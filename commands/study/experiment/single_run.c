@@ -25,7 +25,7 @@ static void disk_faults_notice(struct observer *observer, const struct observati
     uint8_t disk = seen->kind == OBSERVE_DAMAGE_FOUND ? FAULT_DAMAGES_DISK : FAULT_FAILS_DISK;
     for (guint fault = 0; fault < observer->scenario->fault_count; fault++)
         if (observer->scenario->faults[fault].kind->disk == disk && (observer->unnoticed[fault] >> seen->actor & 1))
-            observer->result->faults[fault].struck = 1;
+            observer->result->faults[fault].injected = 1;
 }
 
 /* False: the event is no begin or end of a fault of a disk. */

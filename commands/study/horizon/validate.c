@@ -45,7 +45,7 @@ static bool is_role(const struct scenario_selector *selector)
 }
 
 /* Such schedules are neither independent of each other, nor do they meet at known times. */
-static bool drifts_beside_another(const struct scenario *scenario, const struct scenario_fault *fault)
+static bool drifts_with_another(const struct scenario *scenario, const struct scenario_fault *fault)
 {
     guint schedules = 0;
     for (uint32_t i = 0; i < scenario->fault_count; i++)
@@ -76,7 +76,7 @@ static const char *fault_problem(const struct scenario *scenario, const struct s
     if ((fault->kind->in_turn || (fault->renews && !fault->together && fault->kind->scope == FAULT_OF_LINK)) &&
         (is_role(&fault->target) || is_role(&fault->other)))
         return "needs the names of its nodes, or 'all'";
-    if (drifts_beside_another(scenario, fault))
+    if (drifts_with_another(scenario, fault))
         return "can overlap other maintenance at unknown times: give 'every' as a plain duration";
     return NULL;
 }

@@ -27,7 +27,7 @@ static char *libs_version(const char *libs)
 /* "Java 17.0.15", or NULL. */
 static char *java_version(const char *java)
 {
-    g_autofree char *path = program_beside(java, "../release"), *text = NULL;
+    g_autofree char *path = program_relative_path(java, "../release"), *text = NULL;
     const char *at = g_file_get_contents(path, &text, NULL, NULL) ? strstr(text, "JAVA_VERSION=\"") : NULL;
     at = at != NULL ? strchr(at, '"') + 1 : NULL;
     return at != NULL ? g_strdup_printf("Java %.*s", (int)strcspn(at, "\"\n"), at) : NULL;
@@ -40,9 +40,10 @@ bool kafka_find(const char *directory, struct installation *installation)
         return false;
     g_autofree char *below = directory != NULL ? g_build_filename(directory, "libs", NULL) : NULL;
     g_autofree char *java = program_find(g_getenv("JAVA_HOME"), "java");
-    installation->server = below != NULL ? g_canonicalize_filename(below, NULL) : program_beside(script, "../libs");
+    installation->server =
+        below != NULL ? g_canonicalize_filename(below, NULL) : program_relative_path(script, "../libs");
     installation->version = libs_version(installation->server);
-    installation->runtime = java != NULL ? program_beside(java, ".") : NULL;
+    installation->runtime = java != NULL ? program_relative_path(java, ".") : NULL;
     installation->runtime_version = java != NULL ? java_version(java) : NULL;
     return installation->version != NULL && installation->runtime != NULL;
 }

@@ -19,7 +19,7 @@
 
 static char *version_read(const char *server)
 {
-    g_autofree char *path = program_beside(server, "../plugins");
+    g_autofree char *path = program_relative_path(server, "../plugins");
     g_autoptr(GDir) plugins = g_dir_open(path, 0, NULL);
     for (const char *name; plugins != NULL && (name = g_dir_read_name(plugins)) != NULL;)
         if (g_str_has_prefix(name, "rabbit-"))
@@ -30,7 +30,7 @@ static char *version_read(const char *server)
 /* "Erlang 27.3.4", or NULL. The file start_erl.data names the release after the version of the virtual machine. */
 static char *erlang_version(const char *erl)
 {
-    g_autofree char *releases = program_beside(erl, "../releases"), *words = NULL, *version = NULL;
+    g_autofree char *releases = program_relative_path(erl, "../releases"), *words = NULL, *version = NULL;
     g_autofree char *start = g_build_filename(releases, "start_erl.data", NULL);
     if (!g_file_get_contents(start, &words, NULL, NULL) || strchr(words, ' ') == NULL)
         return NULL;
@@ -46,8 +46,8 @@ bool rabbitmq_find(const char *directory, struct installation *installation)
         erl = program_find(NULL, "erl");
     if (wrapper == NULL || erl == NULL)
         return false;
-    installation->server = program_beside(wrapper, "rabbitmq-server");
-    installation->runtime = program_beside(erl, ".");
+    installation->server = program_relative_path(wrapper, "rabbitmq-server");
+    installation->runtime = program_relative_path(erl, ".");
     installation->runtime_version = erlang_version(erl);
     installation->version = version_read(installation->server);
     return installation->version != NULL;
@@ -128,7 +128,7 @@ static void monitor_configure(GString *config, const struct scenario *scenario)
 static bool plugins_hide(const struct cluster *cluster)
 {
     const struct installation *installation = &cluster->plan->installation;
-    g_autofree char *all = program_beside(installation->server, "../plugins");
+    g_autofree char *all = program_relative_path(installation->server, "../plugins");
     g_autofree char *target = g_strdup_printf("%s/rabbit-%s", all, installation->version);
     g_autofree char *link = g_strdup_printf(FEW_PLUGINS "/rabbit-%s", installation->version);
     return cluster->plan->is_virtual && cluster->scenario->broker.config == NULL &&

@@ -131,7 +131,8 @@ static void member_start(struct cluster *cluster, uint32_t actor)
     if (cluster->plan->shape->actors[actor].lane > 0)
         return; /* the process of the first lane has all partitions */
     if (actor >= cluster->scenario->node_count) {
-        member->wanted = cluster->beside != NULL ? user_program_start(cluster->beside) : client_start(cluster, actor);
+        member->wanted =
+            cluster->user_program != NULL ? user_program_start(cluster->user_program) : client_start(cluster, actor);
         return;
     }
     if (!reboots) {
@@ -215,7 +216,7 @@ static void node_probe(struct cluster *cluster, uint32_t node, int64_t now_ns)
         cluster->boot_work_ns[node] = host_computed_ns(node) - member->computed_ns;
     if (!member->serves || cluster->log->stage < STAGE_LOAD)
         return;
-    if (cluster->beside != NULL) {
+    if (cluster->user_program != NULL) {
         user_program_serves_notify(node);
         return;
     }
@@ -245,7 +246,7 @@ static void member_signal(const struct cluster *cluster, uint32_t actor, int num
 {
     pid_t pid = cluster->members[actor].pid;
     if (pid != 0 &&
-        (cluster->beside == NULL || actor < cluster->scenario->node_count)) /* user_program.c signals a program */
+        (cluster->user_program == NULL || actor < cluster->scenario->node_count)) /* user_program.c signals a program */
         kill(actor < cluster->scenario->node_count ? -pid : pid, number);
 }
 
@@ -305,7 +306,7 @@ void cluster_end(struct cluster *cluster, uint32_t actor, int number)
 /* The test of a program is about the program, so its broker loses no data that it has written. */
 void cluster_power_off(struct cluster *cluster, uint32_t node)
 {
-    if (cluster->beside != NULL)
+    if (cluster->user_program != NULL)
         host_disk_sync(node);
     if (cluster->plan->is_virtual) {
         host_power(node, false);

@@ -40,7 +40,7 @@ struct cluster {
     const struct scenario *scenario;
     struct live_log *log;
     struct lan lan;
-    struct user_program *beside;          /* from the first start of a real program on; otherwise NULL */
+    struct user_program *user_program;    /* from the first start of a real program on; otherwise NULL */
     pid_t workload;                       /* its process; 0: there is none */
     int workload_input;                   /* of a command: the socket behind its standard input */
     struct stream boots;                  /* their lengths */

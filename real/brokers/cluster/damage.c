@@ -184,9 +184,10 @@ void damage_expose(struct cluster *cluster, uint32_t node)
     }
 }
 
-void damage_doubt(const struct cluster *cluster)
+void damage_note_untested(const struct cluster *cluster)
 {
     if (cluster->has_damage && cluster->met_damage == 0)
-        live_doubt(cluster->log, "no node started with its damaged files. Add a 'kill' with 'restart' soon after "
-                                 "'corrupt', and let its 'file' match one");
+        live_inconclusive(cluster->log,
+                          "no node started with its damaged files. Add a 'kill' with 'restart' soon after "
+                          "'corrupt', and let its 'file' match one");
 }

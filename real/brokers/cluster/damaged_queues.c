@@ -9,10 +9,10 @@
 #include "sim/run/faults/kinds.h"
 
 struct disks {
-    node_set damaged; /* bit per node whose next start meets damage or an empty disk */
-    node_set unsound; /* bit per node that may not have repaired its replicas */
-    node_set ever;    /* bit per node that was unsound at any time */
-    node_set struck;  /* bit per node that a fault has hit, alone or as the end of a link between nodes */
+    node_set damaged;   /* bit per node whose next start meets damage or an empty disk */
+    node_set unsound;   /* bit per node that may not have repaired its replicas */
+    node_set ever;      /* bit per node that was unsound at any time */
+    node_set hit_nodes; /* bit per node that a fault has hit, alone or as the end of a link between nodes */
     int64_t hits, disturbed_ns;
 };
 
@@ -26,7 +26,7 @@ static bool limit_is_exceeded(const struct world_shape *shape, uint32_t index, c
         return 2 * unsound > bits_count(queue->replicas);
     if (queue->replication != REPLICATION_PASSIVE) /* its replicas are never repaired */
         return bits_count(disks->ever & queue->replicas) >= needed;
-    return (unsound >= needed && (queue->replicas & ~disks->struck) == 0) ||
+    return (unsound >= needed && (queue->replicas & ~disks->hit_nodes) == 0) ||
            (unsound > 1 && shape->oracle_queue[index].confirm_after == CONFIRM_AFTER_ONE) ||
            2 * bits_count(disks->unsound) > shape->node_count;
 }
@@ -41,7 +41,7 @@ static void fault_note(struct disks *disks, const struct world_shape *shape, con
     disks->disturbed_ns = change->time_ns;
     if (!begins || MAX(change->actor, change->value) >= shape->node_count)
         return;
-    disks->struck |= node_bit(change->actor) | node_bit(change->value);
+    disks->hit_nodes |= node_bit(change->actor) | node_bit(change->value);
     if (fault->kind == &fault_corrupt || fault->wipe)
         disks->damaged |= node_bit(change->actor);
 }

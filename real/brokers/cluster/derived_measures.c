@@ -82,9 +82,9 @@ static void queues_put(struct measures *measures, const struct scenario *scenari
 }
 
 void derived_put(struct measures *measures, const struct scenario *scenario, const struct live_log *log,
-                 const struct derived_queue *queues, bool nodes_struck)
+                 const struct derived_queue *queues, bool nodes_hit)
 {
-    bool shaken = nodes_struck || log->death.node != 0;
+    bool shaken = nodes_hit || log->death.node != 0;
     if (!log->uncounted)
         queues_put(measures, scenario, queues, shaken);
     if (!shaken && !scenario->has_alarms)

@@ -34,7 +34,7 @@ static bool run_is_cut(const struct run *run)
 
 static bool run_is_over(const struct run *run)
 {
-    return run_is_cut(run) || (run->cluster.beside != NULL && user_program_has_exited(run->cluster.beside));
+    return run_is_cut(run) || (run->cluster.user_program != NULL && user_program_has_exited(run->cluster.user_program));
 }
 
 static bool nodes_await(struct run *run)
@@ -173,13 +173,13 @@ static void virtually_rest(const struct run *run, int64_t until_ns)
 static void run_tick(struct run *run, int64_t until_ns)
 {
     struct live_log *log = run->cluster.log;
-    struct user_program *beside = run->cluster.beside;
-    if (beside != NULL)
-        user_program_look(beside);
+    struct user_program *user_program = run->cluster.user_program;
+    if (user_program != NULL)
+        user_program_look(user_program);
     schedule_advance(run->schedule);
     cluster_tend(&run->cluster);
-    if (beside != NULL) {
-        int64_t due_ns = user_program_release(beside) - log->began_ns;
+    if (user_program != NULL) {
+        int64_t due_ns = user_program_release(user_program) - log->began_ns;
         until_ns = MIN(until_ns, due_ns);
     } else {
         run_read(run, false);
@@ -214,7 +214,7 @@ static void run_load(struct run *run, int64_t began_ns)
     cluster->log->began_date_ns = g_get_real_time() * NS_PER_US;
     run_phase(run, PHASE_LOAD, STAGE_LOAD);
     cluster_tend(cluster);
-    if (cluster->beside == NULL)
+    if (cluster->user_program == NULL)
         workload_begin(cluster);
     cluster->load_ns = cluster->scenario->duration_ns;
     while (!run_is_over(run) && live_now_ns(cluster->log) < cluster->load_ns)
@@ -302,7 +302,7 @@ static bool queue_list(struct run *run, uint32_t queue)
             cluster->log->gone |= queue < 64 ? UINT64_C(1) << queue : 0;
             return true;
         }
-        return live_doubt(
+        return live_inconclusive(
             cluster->log, "lost and kept messages are unknown, because %s could not be read at the end: %s",
             queue < cluster->scenario->queue_count ? cluster->scenario->queues[queue].name : "the witness", problem);
     }
@@ -321,7 +321,8 @@ static bool cluster_returns(struct run *run)
 static bool cluster_recover(struct run *run)
 {
     return cluster_returns(run) ||
-           live_doubt(run->cluster.log, "lost and kept messages are unknown, because a node did not start again");
+           live_inconclusive(run->cluster.log,
+                             "lost and kept messages are unknown, because a node did not start again");
 }
 
 /* Dead letters still move, so this ends only when all queues and the witness were empty in one pass. */
@@ -336,9 +337,10 @@ static bool run_count_witnessed(struct run *run)
     }
     run_read(run, true);
     return !tally_is_doubtful(run->tally, cluster->shaken) ||
-           live_doubt(cluster->log,
-                      "confirmed messages are missing, and it is unknown whether a fault or a queue policy removed "
-                      "them. Repeat the run without 'ttl', length limits and 'dead-letter'");
+           live_inconclusive(
+               cluster->log,
+               "confirmed messages are missing, and it is unknown whether a fault or a queue policy removed "
+               "them. Repeat the run without 'ttl', length limits and 'dead-letter'");
 }
 
 static bool run_count_rest(struct run *run)
@@ -387,9 +389,9 @@ static void run_stages(struct run *run)
     if (!inspects_first)
         run_inspect(run);
     if (!run_is_cut(run))
-        damage_doubt(&run->cluster);
+        damage_note_untested(&run->cluster);
     if (log->count > log->capacity)
-        live_doubt(log, "the queues have kept too many messages to list them");
+        live_inconclusive(log, "the queues have kept too many messages to list them");
 }
 
 /* A later scenario needs a cluster that is whole again. */
@@ -399,14 +401,14 @@ static void run_program(struct run *run)
     struct live_log *log = cluster->log;
     const struct live_plan *first = cluster->plan;
     struct live_plan plan = *first;
-    cluster->beside = user_program_new(cluster);
+    cluster->user_program = user_program_new(cluster);
     cluster->plan = &plan;
     for (char **text = plan.program->scenarios;
          *text != NULL && !run_is_over(run) && cluster_serves(cluster) && log->death.node == 0; text++) {
         plan.shape = live_program_shape(log->spec.file, *text);
         cluster->scenario = plan.shape->scenario;
         log->count = 0;
-        int64_t began_ns = user_program_begin(cluster->beside);
+        int64_t began_ns = user_program_begin(cluster->user_program);
         run->schedule = schedule_new(cluster);
         run_load(run, began_ns);
         int64_t end_ns = ns_later(cluster->load_ns, cluster->scenario->drain_ns);
@@ -415,7 +417,7 @@ static void run_program(struct run *run)
         while (!run_is_over(run) && live_now_ns(log) < end_ns)
             run_tick(run, end_ns);
         if (!run_failed(run))
-            user_program_finish(cluster->beside);
+            user_program_finish(cluster->user_program);
     }
     cluster->plan = first;
 }

@@ -35,7 +35,7 @@ struct judge {
     uint32_t striking;             /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
     uint64_t answers;
     int64_t now_ns;
-    bool ended, by_library, is_virtual, nodes_struck;
+    bool ended, by_library, is_virtual, nodes_hit;
     struct live_judgement result;
 };
 
@@ -281,7 +281,7 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
     for (uint32_t queue = 0; queue < judge->shape->scenario->queue_count; queue++)
         judge->unseen[queue].incidents += begins && judge->striking != 1 + change->fault;
     judge->striking = begins ? 1 + change->fault : 0;
-    judge->nodes_struck |= MIN(change->actor, change->value) < judge->shape->node_count;
+    judge->nodes_hit |= MIN(change->actor, change->value) < judge->shape->node_count;
     if (begins && (fault_effects(fault) & FAULT_CRASHES) != 0 && !shape_is_node(judge->shape, change->actor))
         judge_record(judge, (struct observation){.kind = OBSERVE_CRASHED, .actor = (uint16_t)change->actor});
     if (kills && !begins)
@@ -538,7 +538,7 @@ struct live_judgement live_judge(const struct world_shape *shape, const struct l
     for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
         if (judge.exposed[queue]) /* this count decides about the promise; the measures keep the loss */
             judge.result.measures->lost_from[queue] = 0;
-    derived_put(judge.result.measures, shape->scenario, log, judge.derived, judge.nodes_struck);
+    derived_put(judge.result.measures, shape->scenario, log, judge.derived, judge.nodes_hit);
     judge.result.latencies = latency_bins_of(judge.recorder);
     for (uint32_t i = 0; i < views; i++)
         g_byte_array_unref(judge.views[i].answered);

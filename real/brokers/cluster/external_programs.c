@@ -24,7 +24,7 @@ char *program_find(const char *directory, const char *name)
     return NULL;
 }
 
-char *program_beside(const char *program, const char *relative)
+char *program_relative_path(const char *program, const char *relative)
 {
     g_autofree char *real = realpath(program, NULL);
     g_autofree char *directory = g_path_get_dirname(real != NULL ? real : program);

@@ -64,8 +64,8 @@ static bool refusal_note(const struct cluster *cluster, uint32_t node, bool has_
                    output_refuses_damage(output + MIN(cluster->members[node].output_from, bytes), has_ended);
     cluster->log->refuses_damage |= refuses;
     if (refuses)
-        live_doubt(cluster->log, "%s has refused its damaged files, and needs an operator. That is not a bug",
-                   cluster->scenario->nodes[node].name);
+        live_inconclusive(cluster->log, "%s has refused its damaged files, and needs an operator. That is not a bug",
+                          cluster->scenario->nodes[node].name);
     return refuses;
 }
 
@@ -93,7 +93,7 @@ void inspect_end(const struct cluster *cluster, uint32_t node, int status, const
                                 : "%s runs until a fault ends it",
                         name);
     if (!node_is_judged(cluster, node) || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL))
-        live_doubt(cluster->log, "%s", text);
+        live_inconclusive(cluster->log, "%s", text);
     else if (!WIFEXITED(status) || !refusal_note(cluster, node, true))
         node_failure_add(cluster, node, expected, text);
 }

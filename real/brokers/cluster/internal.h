@@ -76,7 +76,7 @@ bool damage_hide(struct cluster *cluster, uint32_t node, const struct scenario_f
 /* Before each start of the node. */
 void damage_expose(struct cluster *cluster, uint32_t node);
 /* At the end. Damage that no node has met tests nothing. */
-void damage_doubt(const struct cluster *cluster);
+void damage_note_untested(const struct cluster *cluster);
 
 /* ---- inspect.c: judges each node and each replica, in virtual time ---- */
 
@@ -238,9 +238,9 @@ struct derived_queue {
 /* `queues` has an entry for each queue. */
 void derived_observe(struct derived_queue *queues, const struct scenario *scenario, const struct observation *seen);
 void derived_record_close(struct derived_queue *queue, const struct tally_copy *copy);
-/* `nodes_struck`: a fault has struck a node or one of its links. */
+/* `nodes_hit`: a fault has struck a node or one of its links. */
 void derived_put(struct measures *measures, const struct scenario *scenario, const struct live_log *log,
-                 const struct derived_queue *queues, bool nodes_struck);
+                 const struct derived_queue *queues, bool nodes_hit);
 
 /* ---- recovery.c: queues that stay down ---- */
 

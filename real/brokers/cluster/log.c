@@ -150,12 +150,12 @@ bool live_fail(struct live_log *log, const char *format, ...)
     return false;
 }
 
-bool live_doubt(struct live_log *log, const char *format, ...)
+bool live_inconclusive(struct live_log *log, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    if (log->doubt[0] == '\0')
-        g_vsnprintf(log->doubt, sizeof log->doubt, format, arguments);
+    if (log->inconclusive[0] == '\0')
+        g_vsnprintf(log->inconclusive, sizeof log->inconclusive, format, arguments);
     va_end(arguments);
     return false;
 }

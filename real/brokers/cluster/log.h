@@ -80,13 +80,13 @@ struct live_log {
     _Atomic uint64_t count;
     uint64_t capacity;
     uint64_t seed;
-    size_t bytes;                      /* of its mapping */
-    char failure[600];                 /* why the run has no result */
-    uint32_t culprit;                  /* the node that `failure` is about, from 1; 0: none */
-    char doubt[600];                   /* why the result is incomplete */
-    char limit[200];                   /* the first limit of the supervisor that the run met. It is also a doubt */
+    size_t bytes;           /* of its mapping */
+    char failure[600];      /* why the run has no result */
+    uint32_t culprit;       /* the node that `failure` is about, from 1; 0: none */
+    char inconclusive[600]; /* why the result is incomplete */
+    char limit[200];        /* the first limit of the supervisor that the run met. It also sets `inconclusive` */
     int64_t slowed_ns[LIVE_NODES_MAX]; /* when each node first exceeded its quota; 0: never */
-    bool refuses_damage;               /* a node has refused its damaged files. It is also a doubt */
+    bool refuses_damage;               /* a node has refused its damaged files. It also sets `inconclusive` */
     struct live_death_note death;      /* also a doubt or a finding */
     struct real_finding finding;
     struct live_inspected inspected;
@@ -144,6 +144,6 @@ void live_log_prepare(const struct live_log *log);
 
 /* Both keep the first text, and return false. */
 bool live_fail(struct live_log *log, const char *format, ...) G_GNUC_PRINTF(2, 3);
-bool live_doubt(struct live_log *log, const char *format, ...) G_GNUC_PRINTF(2, 3);
+bool live_inconclusive(struct live_log *log, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 #endif

@@ -5,7 +5,7 @@
 #include "real/brokers/cluster/internal.h"
 
 struct ending {
-    bool struck;                      /* a fault has begun */
+    bool injected;                    /* a fault has begun */
     int64_t lasting_ns;               /* the latest beginning of a fault of nodes that has not ended; -1: none */
     uint64_t last[LIVE_ACTORS_MAX];   /* by producer: the number of its last message */
     int64_t last_ns[LIVE_ACTORS_MAX]; /* ... and its time */
@@ -26,7 +26,7 @@ static struct ending ending_of(const struct live_log *log, const struct scenario
         if (event.kind == HISTORY_PHASE && event.value == PHASE_END)
             break;
         bool begins = event.kind == HISTORY_FAULT_BEGINS;
-        ending.struck |= begins;
+        ending.injected |= begins;
         if ((begins || event.kind == HISTORY_FAULT_ENDS) && MIN(event.actor, event.value) < scenario->node_count) {
             faults[event.fault].hits += begins ? 1 : -1;
             faults[event.fault].began_ns = begins ? event.time_ns : faults[event.fault].began_ns;
@@ -58,7 +58,7 @@ void recovery_judge(const struct live_log *log, const struct tally *tally, struc
     const struct world_shape *shape = tally->shape;
     struct ending ending = ending_of(log, shape->scenario);
     g_autofree bool *down = g_new0(bool, shape->scenario->queue_count + 1);
-    for (uint32_t actor = shape->node_count; ending.struck && actor < shape->actor_count; actor++) {
+    for (uint32_t actor = shape->node_count; ending.injected && actor < shape->actor_count; actor++) {
         if (shape->actors[actor].kind != CLIENT_PRODUCER)
             continue;
         const struct scenario_producer *producer = &shape->scenario->producers[shape->actors[actor].group];
@@ -69,5 +69,5 @@ void recovery_judge(const struct live_log *log, const struct tally *tally, struc
     }
     for (uint32_t queue = 0; queue < shape->scenario->queue_count; queue++)
         if (down[queue])
-            recorder_doubt_return(recorder, queue);
+            recorder_recovery_unseen(recorder, queue);
 }

@@ -22,10 +22,10 @@ static void breaches_note(const struct live_plan *plan, const struct live_log *l
 }
 
 /* Why the result is incomplete, or NULL. The caller frees it. */
-static char *run_doubt(const struct live_log *log, uint64_t undecided)
+static char *inconclusive_reason(const struct live_log *log, uint64_t undecided)
 {
-    if (log->doubt[0] != '\0')
-        return g_utf8_make_valid(log->doubt, -1);
+    if (log->inconclusive[0] != '\0')
+        return g_utf8_make_valid(log->inconclusive, -1);
     if (undecided == 0)
         return NULL;
     return g_strdup_printf("it is unknown whether the broker has lost %" G_GUINT64_FORMAT " missing message%s, because "
@@ -43,7 +43,7 @@ struct run_result *live_result(const struct live_plan *plan, const struct live_l
                                   .measures = judgement.measures,
                                   .totals = judgement.totals,
                                   .faults = g_new0(struct fault_outcome, plan->shape->scenario->fault_count + 1),
-                                  .failure = run_doubt(log, judgement.undecided),
+                                  .failure = inconclusive_reason(log, judgement.undecided),
                                   .latencies = judgement.latencies,
                                   .history = real_history_new(judgement.events)};
     for (uint64_t i = 0; i < live_log_count(log); i++)

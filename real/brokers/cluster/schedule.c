@@ -28,8 +28,8 @@ struct hit {
 struct course { /* of one fault */
     struct stream times, picks;
     int64_t due_ns;
-    int64_t rested_ns;          /* the end of its last hit, plus its gap */
-    int64_t struck_ns, ends_ns; /* of its latest occurrence */
+    int64_t rested_ns;            /* the end of its last hit, plus its gap */
+    int64_t injected_ns, ends_ns; /* of its latest occurrence */
     uint32_t hits;
     uint32_t turns;    /* bit per node that a rolling restart has yet to hit */
     uint64_t awaited;  /* `when`: the events that must still happen */
@@ -63,10 +63,10 @@ static void schedule_log(const struct schedule *schedule, enum history_kind kind
     struct history_event event = {
         .time_ns = schedule_now(schedule), .kind = kind, .fault = hit->fault, .actor = hit->actor, .value = hit->other};
     if (kind == HISTORY_FAULT_BEGINS && schedule->scenario->faults[hit->fault].wipe_ppm > 0)
-        event.time_ns = schedule->courses[hit->fault].struck_ns; /* readers repeat fault_wipes() */
+        event.time_ns = schedule->courses[hit->fault].injected_ns; /* readers repeat fault_wipes() */
     live_log_add(schedule->cluster->log, &event);
-    if (schedule->cluster->beside != NULL)
-        user_program_fault_notify(schedule->cluster->beside, &event);
+    if (schedule->cluster->user_program != NULL)
+        user_program_fault_notify(schedule->cluster->user_program, &event);
 }
 
 static void course_plan(struct schedule *schedule, uint32_t index, int64_t after_ns)
@@ -182,11 +182,11 @@ static void hit_begin(const struct schedule *schedule, struct hit *hit)
     bool graceful = fault_applied(fault) == &fault_stop &&
                     (hit->actor < schedule->scenario->node_count || cluster->log->by_library);
     cluster->members[hit->actor].wipes |=
-        fault_wipes(fault, cluster->plan->seed, schedule->courses[hit->fault].struck_ns);
+        fault_wipes(fault, cluster->plan->seed, schedule->courses[hit->fault].injected_ns);
     if (fault_applied(fault) == &fault_power_off)
         cluster_power_off(cluster, hit->actor);
     else if (fault->target.program)
-        user_program_end(cluster->beside, fault);
+        user_program_end(cluster->user_program, fault);
     else
         cluster_end(cluster, hit->actor, graceful ? cluster->plan->broker->stop_signal : SIGKILL);
     for (guint i = 0; i < schedule->hits->len; i++) {
@@ -221,7 +221,7 @@ static node_set choice_leader(struct choice *choice, uint32_t queue)
     const struct cluster *cluster = choice->schedule->cluster;
     if (choice->queue != queue)
         choice->leader =
-            cluster->beside != NULL ? user_program_leader(cluster->beside) : cluster_leader(cluster, queue);
+            cluster->user_program != NULL ? user_program_leader(cluster->user_program) : cluster_leader(cluster, queue);
     choice->queue = queue;
     choice->leaderless |= choice->leader == LIVE_NO_NODE;
     return choice->leader == LIVE_NO_NODE ? 0 : node_bit(choice->leader);
@@ -257,7 +257,7 @@ static node_set choice_nodes(struct choice *choice, const struct scenario_select
         return choice_some(choice, scenario->queues[selector->queue].replicas, selector);
     case SELECT_PROGRAM_NODE:
     case SELECT_PROGRAM_NODES:
-        return user_program_nodes(choice->schedule->cluster->beside, selector->kind == SELECT_PROGRAM_NODES);
+        return user_program_nodes(choice->schedule->cluster->user_program, selector->kind == SELECT_PROGRAM_NODES);
     default:
         return 0;
     }
@@ -456,7 +456,7 @@ static void fault_strike(struct schedule *schedule, uint32_t index)
             skipped.other = actor_fault_inject(schedule, index, actor);
     }
     turn_take(schedule, index);
-    course->struck_ns = schedule_now(schedule);
+    course->injected_ns = schedule_now(schedule);
     skipped.other = choice.leaderless ? SKIP_NO_LEADER : skipped.other;
     if (course->hits == 0)
         schedule_log(schedule, HISTORY_FAULT_SKIPPED, &skipped);
@@ -500,8 +500,8 @@ static int64_t hit_extension_ns(const struct schedule *schedule, const struct hi
     const struct cluster *cluster = schedule->cluster;
     if (fault->kind == &fault_stop && fault->target.program)
         return cluster->members[hit->actor].pid != 0 ? SHUTDOWN_POLL_NS : 0;
-    bool is_silent = fault->seen_by == SEEN_BY_BROKER_ONLY && user_program_is_silenced(cluster->beside);
-    return is_silent && now_ns - schedule->courses[hit->fault].struck_ns < SILENCE_ALLOWED_NS ? SILENCE_POLL_NS : 0;
+    bool is_silent = fault->seen_by == SEEN_BY_BROKER_ONLY && user_program_is_silenced(cluster->user_program);
+    return is_silent && now_ns - schedule->courses[hit->fault].injected_ns < SILENCE_ALLOWED_NS ? SILENCE_POLL_NS : 0;
 }
 
 /* A silent connection is an active fault until the program closes it or runs out of time, and a stop is one until the

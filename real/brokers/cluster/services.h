@@ -53,7 +53,7 @@ int64_t pace_service_ns(struct pace *pace, const struct scenario_consumer *consu
  * sbin of the system. NULL: there is none. The caller frees it. */
 char *program_find(const char *directory, const char *name);
 /* The path `relative` to the directory that really contains the program, behind all links. The caller frees it. */
-char *program_beside(const char *program, const char *relative);
+char *program_relative_path(const char *program, const char *relative);
 
 /* For a new process: the driver blocks the signals for which it waits. The second one also restores their actions. */
 void program_signals_unblock(void);

@@ -120,8 +120,8 @@ void triggers_await(struct triggers *triggers, uint64_t events)
         if ((events >> sources[i].event & 1) != 0)
             observations |= UINT64_C(1) << event_source(triggers->cluster->plan->broker, sources[i].event);
     log->awaited = observations;
-    if (triggers->cluster->beside != NULL)
-        user_program_await(triggers->cluster->beside, events);
+    if (triggers->cluster->user_program != NULL)
+        user_program_await(triggers->cluster->user_program, events);
     bool of_fsyncs = (events >> EVENT_FSYNC_STARTED & 1) != 0;
     for (uint32_t node = 0; of_fsyncs && !triggers->of_fsyncs && node < triggers->cluster->scenario->node_count; node++)
         host_disk_watch(node, LIVE_WAKE_SIGNAL); /* those of the boot do not count */
@@ -159,8 +159,8 @@ void triggers_read(struct triggers *triggers, GArray *happenings)
         else if (event.kind == HISTORY_OBSERVED)
             observation_read(triggers, event.observation, happenings);
     }
-    if (cluster->beside != NULL)
-        user_program_happenings_take(cluster->beside, happenings);
+    if (cluster->user_program != NULL)
+        user_program_happenings_take(cluster->user_program, happenings);
     for (uint32_t node = 0; triggers->of_fsyncs && node < cluster->scenario->node_count; node++)
         for (uint64_t count = host_disk_watch(node, LIVE_WAKE_SIGNAL); count > 0; count--)
             g_array_append_vals(happenings, &(struct happening){EVENT_FSYNC_STARTED, node, EVENT_NO_QUEUE}, 1);

@@ -314,7 +314,7 @@ void user_program_look(struct user_program *user)
     ledger_read(user);
     if (live_clock_ns() >= user->kill_ns && !user->process_set.is_gone) {
         note_report((struct live_note){.kind = NOTE_KILLED});
-        process_set_inject(&user->process_set, user->process_set.struck, SIGKILL);
+        process_set_inject(&user->process_set, user->process_set.down, SIGKILL);
     }
     user->look_ns = live_clock_ns();
     user->tend_ns = process_set_tend(&user->process_set, user->look_ns);
@@ -331,7 +331,7 @@ int64_t user_program_release(struct user_program *user)
 {
     int64_t began_ns = user->cluster->log->began_ns;
     int64_t hold_ns = ns_later(began_ns, process_set_fault_ns(user->cluster->scenario, user->look_ns - began_ns));
-    bool is_ending = user->process_set.struck != 0 && user->cluster->members[user->host].pid != 0;
+    bool is_ending = user->process_set.down != 0 && user->cluster->members[user->host].pid != 0;
     if (user->held)
         host_pause(user->host, false);
     user->held = false;

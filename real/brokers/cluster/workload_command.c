@@ -93,7 +93,7 @@ void workload_command_ended(struct cluster *cluster, int wait_status)
     if (status == SHELL_CANNOT_EXECUTE || status == SHELL_CANNOT_FIND)
         live_fail(log, "cannot start the workload: %s", line);
     else if (status == SHELL_SIGNALS + SIGKILL)
-        live_doubt(log, "the workload has no verdict, because SIGKILL has ended its command");
+        live_inconclusive(log, "the workload has no verdict, because SIGKILL has ended its command");
     else if (status != 0 && cluster->scenario->fault_count > 0 && !fault_was_injected(log)) /* mostly a mistake in it */
         live_fail(log,
                   "the workload has ended before the first fault, with status %d: %s. Fix its command, or run a "
@@ -102,8 +102,9 @@ void workload_command_ended(struct cluster *cluster, int wait_status)
     else if (status != 0)
         inspect_found(log, &finding);
     else if (!log->workload.closes)
-        live_doubt(log, "the workload has no verdict, because its command has ended before the run. Let it work until "
-                        "its standard input ends");
+        live_inconclusive(
+            log, "the workload has no verdict, because its command has ended before the run. Let it work until "
+                 "its standard input ends");
 }
 
 void workload_command_finish(struct cluster *cluster, bool nodes_serve)
@@ -122,10 +123,11 @@ void workload_command_finish(struct cluster *cluster, bool nodes_serve)
     if (log->finding.violated)
         return;
     if (nodes_serve)
-        live_doubt(log,
-                   "the workload has no verdict, because its command still runs %d s after the end of its standard "
-                   "input. Let it end then",
-                   CLUSTER_PATIENCE_S);
+        live_inconclusive(
+            log,
+            "the workload has no verdict, because its command still runs %d s after the end of its standard "
+            "input. Let it end then",
+            CLUSTER_PATIENCE_S);
     else
-        live_doubt(log, "the workload has no verdict, because a node did not start again");
+        live_inconclusive(log, "the workload has no verdict, because a node did not start again");
 }

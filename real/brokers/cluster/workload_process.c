@@ -186,15 +186,16 @@ void workload_tend(struct cluster *cluster, int64_t fault_ns)
         finding.seen[0] = '\0';
     if (!log->workload.is_over)
         live_fail(log, "the process of the workload has died");
-    else if (log->workload.doubt[0] != '\0')
-        live_doubt(log, "the workload has no verdict, because %s", log->workload.doubt);
+    else if (log->workload.inconclusive[0] != '\0')
+        live_inconclusive(log, "the workload has no verdict, because %s", log->workload.inconclusive);
     else if (finding.seen[0] != '\0')
         inspect_found(log, &finding);
     if (finding.seen[0] != '\0' && !finding.violated)
-        live_doubt(log,
-                   "the workload has stopped after more damage than its streams tolerate (expected: %s; seen: %s). "
-                   "Damage only one of three replicas",
-                   finding.expected, finding.seen);
+        live_inconclusive(
+            log,
+            "the workload has stopped after more damage than its streams tolerate (expected: %s; seen: %s). "
+            "Damage only one of three replicas",
+            finding.expected, finding.seen);
 }
 
 /* A killed server can show a write that has neither a confirm nor an fsync. The model would take it for certain, and
@@ -228,6 +229,6 @@ void workload_finish(struct cluster *cluster, bool nodes_serve)
     if (cluster->workload > 0)
         kill(cluster->workload, SIGKILL);
     if (cluster->workload > 0 && !log->finding.violated)
-        live_doubt(log, "the workload has no verdict, because %s",
-                   nodes_serve ? "a call of its client library does not return" : "a node did not start again");
+        live_inconclusive(log, "the workload has no verdict, because %s",
+                          nodes_serve ? "a call of its client library does not return" : "a node did not start again");
 }

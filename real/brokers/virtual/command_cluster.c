@@ -81,8 +81,8 @@ static void driver_run(struct live_log *log)
                              .is_virtual = true,
                              .program = spec->has_program ? &program : NULL};
     if (setrlimit(RLIMIT_NOFILE, &(struct rlimit){OPEN_FILES, OPEN_FILES}) != 0)
-        live_doubt(log, "the nodes or their disks may have run out of file descriptors: raise 'ulimit -Hn' to %d",
-                   OPEN_FILES);
+        live_inconclusive(
+            log, "the nodes or their disks may have run out of file descriptors: raise 'ulimit -Hn' to %d", OPEN_FILES);
     live_run(&plan, log);
 }
 
@@ -139,7 +139,7 @@ static void limit_note(void *context, const char *reason)
     struct live_log *log = context;
     if (log->limit[0] == '\0')
         g_strlcpy(log->limit, reason, sizeof log->limit);
-    live_doubt(log, "the run may not be reproducible: its clock fell back to real time, because %s", reason);
+    live_inconclusive(log, "the run may not be reproducible: its clock fell back to real time, because %s", reason);
 }
 
 /* The caller reads the events of the program while the run goes on. */

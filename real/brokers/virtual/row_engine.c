@@ -211,20 +211,20 @@ static void loss_date(struct run_result *result)
     if (!properties_has(result->breached, PROPERTY_DURABILITY))
         return;
     struct breach *breach = run_breach_entry(result, PROPERTY_DURABILITY);
-    int64_t published_ns = NS_NEVER, struck_ns = NS_NEVER;
+    int64_t published_ns = NS_NEVER, injected_ns = NS_NEVER;
     for (guint i = 0; i < events->len && published_ns == NS_NEVER; i++) {
         const struct event *event = &g_array_index(events, struct event, i);
         if (event->kind == EVENT_PUBLISHED && message_same(&event->message, &breach->message))
             published_ns = event->time_ns;
     }
-    for (guint i = 0; i < strikes->len && struck_ns == NS_NEVER; i++) {
+    for (guint i = 0; i < strikes->len && injected_ns == NS_NEVER; i++) {
         const struct history_event *strike = &g_array_index(strikes, struct history_event, i);
         if (strike->kind == HISTORY_FAULT_BEGINS && strike->time_ns >= published_ns)
-            struck_ns = strike->time_ns;
+            injected_ns = strike->time_ns;
     }
     for (guint i = 0; i < events->len; i++) {
         const struct event *event = &g_array_index(events, struct event, i);
-        if (event->kind == EVENT_PROCESSED && event->time_ns >= struck_ns && event->queue == breach->message.route &&
+        if (event->kind == EVENT_PROCESSED && event->time_ns >= injected_ns && event->queue == breach->message.route &&
             event->message.producer == breach->message.producer && event->message.sequence > breach->message.sequence)
             breach->time_ns = MIN(breach->time_ns, event->time_ns);
     }

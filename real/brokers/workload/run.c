@@ -38,15 +38,15 @@ static int64_t run_wait(struct run *run, int64_t length_ns)
 
 static bool run_has_stopped(const struct run *run)
 {
-    return run->history->finding.seen[0] != '\0' || run->history->doubt[0] != '\0';
+    return run->history->finding.seen[0] != '\0' || run->history->inconclusive[0] != '\0';
 }
 
 static void record_add(struct run *run, const struct workload_record *record)
 {
     struct workload_history *history = run->history;
     if (history->count == WORKLOAD_RECORDS_MAX)
-        g_snprintf(history->doubt, sizeof history->doubt, "its history is full after %d operations: lower 'duration'",
-                   WORKLOAD_RECORDS_MAX);
+        g_snprintf(history->inconclusive, sizeof history->inconclusive,
+                   "its history is full after %d operations: lower 'duration'", WORKLOAD_RECORDS_MAX);
     else
         history->records[history->count++] = *record;
 }
@@ -144,9 +144,9 @@ static bool answer_judge(struct run *run, const struct stream_operation *operati
     if (verdict == ANSWER_EXCEEDS_LIMITS)
         g_clear_pointer(&run->checker, checker_free);
     if (verdict == ANSWER_EXCEEDS_LIMITS && run->plan->kind == WORKLOAD_LISTED)
-        g_strlcpy(run->history->doubt,
+        g_strlcpy(run->history->inconclusive,
                   "a stream has too many messages, or operations without an answer: add a 'create' in between",
-                  sizeof run->history->doubt);
+                  sizeof run->history->inconclusive);
     if (verdict == ANSWER_FITS)
         lifecycle_follow(run->history, checker_model(run->checker));
     return verdict != ANSWER_IS_WRONG;
@@ -262,7 +262,7 @@ static void stream_create(struct run *run, struct stream_operation *create)
     struct workload_history *history = run->history;
     g_clear_pointer(&run->checker, checker_free);
     if (history->streams == WORKLOAD_STREAMS_MAX) {
-        g_snprintf(history->doubt, sizeof history->doubt, "it has used %d streams: lower 'duration'",
+        g_snprintf(history->inconclusive, sizeof history->inconclusive, "it has used %d streams: lower 'duration'",
                    WORKLOAD_STREAMS_MAX);
         return;
     }
@@ -384,8 +384,8 @@ static void run_close(struct run *run)
     if (run->create.kind == VERB_CREATE_QUEUE)
         queue_drain(run);
     if (!run_has_stopped(run) && !run->has_confirm && run->failure[0] != '\0')
-        g_snprintf(run->history->doubt, sizeof run->history->doubt, "none of its publishes was confirmed: %s",
-                   run->failure);
+        g_snprintf(run->history->inconclusive, sizeof run->history->inconclusive,
+                   "none of its publishes was confirmed: %s", run->failure);
 }
 
 void workload_run(const struct workload_plan *plan, const struct workload_target *target,

@@ -52,7 +52,7 @@ static int64_t run_wait(const struct run *run, int64_t length_ns)
 
 static bool run_has_stopped(const struct run *run)
 {
-    return run->history->finding.seen[0] != '\0' || run->history->doubt[0] != '\0';
+    return run->history->finding.seen[0] != '\0' || run->history->inconclusive[0] != '\0';
 }
 
 /* Takes `seen`. */
@@ -164,8 +164,8 @@ static bool run_ask(struct run *run, struct stream_operation operation)
                                                                   .number = run->answer.number,
                                                                   .is_own = operation.kind == VERB_REWIND};
     if (history->count == WORKLOAD_RECORDS_MAX)
-        g_snprintf(history->doubt, sizeof history->doubt, "its history is full after %d operations: lower 'duration'",
-                   WORKLOAD_RECORDS_MAX);
+        g_snprintf(history->inconclusive, sizeof history->inconclusive,
+                   "its history is full after %d operations: lower 'duration'", WORKLOAD_RECORDS_MAX);
     return run->answer.kind == ANSWER_DONE;
 }
 

@@ -118,7 +118,7 @@ struct workload_history { /* it has no pointers, so processes can share it */
     _Atomic bool is_over;
     struct real_finding finding;
     struct workload_answer expected; /* ... instead of the last answer */
-    char doubt[200];                 /* why it has stopped without a verdict */
+    char inconclusive[200];          /* why it has stopped without a verdict */
     uint32_t streams;
     bool needs_all_nodes;                    /* its finding is about a new stream */
     bool is_whole[WORKLOAD_STREAMS_MAX + 1]; /* by stream: it surely has all replicas */

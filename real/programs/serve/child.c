@@ -33,7 +33,7 @@ static int child_hear(struct child *child, int flags)
     if (count <= 0) {
         g_clear_handle_id(&child->watch, g_source_remove);
         child_end(child, 128 + SIGKILL);
-    } else if (packet.event == REAPER_EXITED && !child->struck) {
+    } else if (packet.event == REAPER_EXITED && !child->signalled) {
         child_end(child, packet.value);
     } else if (packet.event == REAPER_SIGNALLED && !cli_interrupted()) {
         raise(packet.value);
@@ -137,7 +137,7 @@ void child_signal(struct child *child, uint32_t parts, int number)
         process_set_inject(&child->process_set, parts, number);
     else
         signal_send(child, number);
-    child->struck = true;
+    child->signalled = true;
 }
 
 /* The end of a pause can follow the beginning of a `kill` or `stop`, which has ended that pause already. */
@@ -145,7 +145,7 @@ void child_pause(struct child *child, uint32_t parts, bool begins)
 {
     if (child->supervisor != NULL)
         process_set_pause(&child->process_set, parts, begins);
-    else if ((begins ? child->pauses++ : --child->pauses) == 0 && !child->struck)
+    else if ((begins ? child->pauses++ : --child->pauses) == 0 && !child->signalled)
         signal_send(child, begins ? SIGSTOP : SIGCONT);
 }
 
@@ -153,7 +153,7 @@ void child_restart(struct child *child)
 {
     if (!child->gone || child->ended)
         return;
-    child->gone = child->struck = false;
+    child->gone = child->signalled = false;
     int number = child_order(child, REAPER_START);
     if (number == 0)
         return;
@@ -163,8 +163,8 @@ void child_restart(struct child *child)
 
 void child_dismiss(struct child *child)
 {
-    if (child->supervisor != NULL || !child->struck)
-        child_signal(child, ~child->process_set.struck, SIGTERM);
+    if (child->supervisor != NULL || !child->signalled)
+        child_signal(child, ~child->process_set.down, SIGTERM);
 }
 
 static void supervised_finish(struct child *child)

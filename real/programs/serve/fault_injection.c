@@ -84,7 +84,7 @@ int64_t injections_follow(struct strikes *strikes)
         strikes->first.time_ns = stage->now_ns;
         injections_print(strikes);
         strikes->kill_ns = NS_NEVER;
-        child_signal(strikes->child, strikes->child->process_set.struck, SIGKILL);
+        child_signal(strikes->child, strikes->child->process_set.down, SIGKILL);
     }
     return strikes->child->gone ? stage->now_ns : strikes->kill_ns;
 }

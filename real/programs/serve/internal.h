@@ -23,7 +23,7 @@ struct child {
     GPid reaper;                    /* 0: there is none */
     int socket;
     guint watch;      /* 0: the reaper is gone */
-    bool struck;      /* since its start, crashq has sent it SIGTERM or SIGKILL */
+    bool signalled;   /* since its start, crashq has sent it SIGTERM or SIGKILL */
     bool ended;       /* ... and without that, the command has ended */
     bool gone;        /* none of the struck processes is left */
     int signal_error; /* the errno of a signal that did not reach all processes, or 0 */

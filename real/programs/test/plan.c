@@ -205,8 +205,8 @@ static bool feed_is_thin(const struct traits *traits, const struct plan *plan)
  * the next heartbeat meets a reset. */
 static int64_t plan_length_ns(const struct traits *traits, const struct plan *plan)
 {
-    int64_t struck_ns = plan->faults[0].moment.time_ns * (feed_is_thin(traits, plan) ? 2 * FEED_THIN_FACTOR : 1);
-    int64_t length_ns = MAX(2 * traits->length_ns, struck_ns) + RECOVERY_NS;
+    int64_t injected_ns = plan->faults[0].moment.time_ns * (feed_is_thin(traits, plan) ? 2 * FEED_THIN_FACTOR : 1);
+    int64_t length_ns = MAX(2 * traits->length_ns, injected_ns) + RECOVERY_NS;
     double trips = START_UP_TRIPS + traits->rate * in_seconds(MAX(traits->length_ns, plan->faults[0].moment.time_ns));
     length_ns += plan->watched_ns + (int64_t)trips * 2 * plan->latency_ns;
     bool any_silent = false;

@@ -202,7 +202,7 @@ static void run_json(struct json *json, const struct experiment *experiment)
     json_bool(json, "kept_writes", served_of(scenario)->virtual_time.keeps_writes);
     json_open(json, "struck", '[');
     for (uint32_t fault = 0; fault < scenario->guest->own_faults; fault++)
-        json_bool(json, NULL, result->faults[fault].struck);
+        json_bool(json, NULL, result->faults[fault].injected);
     json_close(json, ']');
     json_texts(json, "limits", limits);
     outcomes_json(json, "held", experiment, true);

@@ -46,7 +46,7 @@ struct observations { /* see struct blackbox_run */
     GPtrArray *work;
     struct guest_end end;
     struct run_story *story;
-    bool *struck;                    /* by fault */
+    bool *injected;                  /* by fault */
     const struct protocol *protocol; /* of a port that no node has, or NULL */
 };
 

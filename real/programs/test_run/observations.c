@@ -182,7 +182,7 @@ static void fault_read(struct reading *reading, const struct live_note *note)
         injection_end(reading);
     if (reading->targets++ == 0)
         injection_begin(reading, note, fault);
-    reading->observed->struck[note->fault] = true;
+    reading->observed->injected[note->fault] = true;
     if (MAX(note->actor, note->value) == program)
         blackbox_event_at(reading, reading->sighting)->flags |= AFFECTS_PROGRAM;
     else
@@ -253,7 +253,7 @@ struct observations observations_read(const struct scenario *scenario, const str
                                     .processes = served_processes_new(),
                                     .work = g_ptr_array_new_with_free_func(g_free),
                                     .story = run_story_new(-1),
-                                    .struck = g_new0(bool, scenario->fault_count + 1),
+                                    .injected = g_new0(bool, scenario->fault_count + 1),
                                     .end.how = GUEST_OUTLASTED};
     struct reading reading = {.observed = &observed,
                               .scenario = scenario,
@@ -290,7 +290,7 @@ void observations_clear(struct observations *observed)
     g_array_unref(observed->processes);
     g_ptr_array_unref(observed->work);
     run_story_free(observed->story);
-    g_free(observed->struck);
+    g_free(observed->injected);
 }
 
 struct digest observations_fingerprint(const struct observations *observed)

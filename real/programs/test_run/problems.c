@@ -52,7 +52,7 @@ const char *problems_outcome(const GArray *problems, const struct program_verdic
 {
     if (problems->len > 0)
         return test_run_word(judgements_rank(problems)->outcome);
-    if (has_faults && (!verdict->struck || verdict->symptoms[SYMPTOM_UNTOUCHED].count > 0))
+    if (has_faults && (!verdict->injected || verdict->symptoms[SYMPTOM_UNTOUCHED].count > 0))
         return TEST_RUN_UNTOUCHED;
     return judgements_first(verdict->remarks, OUTCOME_UNTESTED) != NULL ? TEST_RUN_ENDED_FIRST
                                                                         : test_run_word(OUTCOME_HELD);

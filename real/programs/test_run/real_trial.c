@@ -230,7 +230,7 @@ static void facts_json(struct json *json, const struct scenario *scenario, const
     json_bool(json, "kept_writes", log->keeps_writes);
     json_open(json, "struck", '[');
     for (uint32_t fault = 0; fault < scenario->fault_count; fault++)
-        json_bool(json, NULL, observed->struck[fault]);
+        json_bool(json, NULL, observed->injected[fault]);
     json_close(json, ']');
     json_open(json, "limits", '[');
     if (log->limit[0] != '\0')

@@ -61,7 +61,7 @@ struct run_story {
     GArray *entries;
     GHashTable *shapes; /* a line without its numbers -> the number of its entries << 16 | the index of the last one */
     guint counting;     /* 1 + the entry that counts messages; 0: none */
-    int64_t struck_ns;
+    int64_t injected_ns;
     struct guest_input input;
     const struct scenario_program *program; /* or NULL */
     uint8_t parts[GUEST_WIRES];             /* by wire */
@@ -89,7 +89,7 @@ struct run_story *run_story_new(int output)
     story->entries = g_array_new(FALSE, FALSE, sizeof(struct entry));
     g_array_set_clear_func(story->entries, entry_clear);
     story->shapes = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    story->struck_ns = NS_NEVER;
+    story->injected_ns = NS_NEVER;
     return story;
 }
 
@@ -209,7 +209,7 @@ void run_story_listed(struct run_story *story, int64_t time_ns, enum guest_sign 
 
 void run_story_injected(struct run_story *story, int64_t time_ns)
 {
-    story->struck_ns = MIN(story->struck_ns, time_ns);
+    story->injected_ns = MIN(story->injected_ns, time_ns);
     story->counting = 0;
     g_hash_table_remove_all(story->shapes);
 }
@@ -481,11 +481,11 @@ void run_story_json(struct json *json, struct run_story *story, const struct gue
     if (end->status != 0)
         last_words_add(story, end->time_ns);
     g_array_sort(story->entries, entry_compare);
-    int64_t struck_ns = story->struck_ns == NS_NEVER ? 0 : story->struck_ns;
+    int64_t injected_ns = story->injected_ns == NS_NEVER ? 0 : story->injected_ns;
     guint early[SOURCES] = {0}, all[SOURCES] = {0}, passed[SOURCES] = {0}, left_out[SOURCES] = {0};
     for (guint i = 0; i < story->entries->len; i++) {
         all[entry_at(story, i)->source]++;
-        early[entry_at(story, i)->source] += entry_at(story, i)->time_ns < struck_ns;
+        early[entry_at(story, i)->source] += entry_at(story, i)->time_ns < injected_ns;
     }
     json_open(json, "story", '[');
     for (guint i = 0; i < story->entries->len; i++) {

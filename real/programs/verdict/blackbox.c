@@ -25,7 +25,7 @@ static struct sender *sender_of(const struct reading *reading, uint32_t process)
 
 static void fault_read(struct blackbox *blackbox, const struct blackbox_event *seen)
 {
-    blackbox->verdict->struck = true;
+    blackbox->verdict->injected = true;
     if ((seen->flags & AFFECTS_SLOW) != 0)
         return;
     blackbox->disturbed_ns = seen->time_ns;
@@ -33,8 +33,8 @@ static void fault_read(struct blackbox *blackbox, const struct blackbox_event *s
     outage_note(blackbox->verdict,
                 (struct seen_fault){seen->time_ns, .nodes = seen->value, .flags = seen->flags, .spared = seen->spared},
                 begins);
-    blackbox->struck_ns = MIN(blackbox->struck_ns, seen->time_ns);
-    blackbox->last_struck_ns = begins ? seen->time_ns : blackbox->last_struck_ns;
+    blackbox->injected_ns = MIN(blackbox->injected_ns, seen->time_ns);
+    blackbox->last_injected_ns = begins ? seen->time_ns : blackbox->last_injected_ns;
 }
 
 static struct call *call_of(const struct reading *reading, const struct blackbox_event *seen)
@@ -69,12 +69,12 @@ static void call_read(const struct reading *reading, const struct blackbox_event
         blackbox->verdict->deliveries++;
     } else if (seen->kind != SEEN_DIALLED && call->ended_ns == NS_NEVER) {
         bool disturbed = blackbox->verdict->active > 0 ||
-                         (blackbox->struck_ns != NS_NEVER && call->received_ns <= blackbox->disturbed_ns &&
+                         (blackbox->injected_ns != NS_NEVER && call->received_ns <= blackbox->disturbed_ns &&
                           call->dialled_ns <= blackbox->disturbed_ns);
         call->ended_ns = seen->time_ns;
         call->broke = seen->kind == SEEN_BROKEN;
-        call->lost =
-            call->opened_ns != NS_NEVER && blackbox->struck_ns != NS_NEVER && (seen->kind == SEEN_BROKEN || disturbed);
+        call->lost = call->opened_ns != NS_NEVER && blackbox->injected_ns != NS_NEVER &&
+                     (seen->kind == SEEN_BROKEN || disturbed);
     }
 }
 
@@ -88,7 +88,8 @@ static void want_read(struct reading *reading, struct tracked_job *tracked, guin
     bool prompt = sender->answered_ns != 0 && now_ns - sender->answered_ns <= soon_ns;
     tracked->line = index;
     tracked->answered = prompt || sender->answered_ns > sender->wanted_ns;
-    if (reading->blackbox->struck_ns == NS_NEVER && sender->wanted_ns != 0) { /* the first one follows the handshake */
+    if (reading->blackbox->injected_ns == NS_NEVER &&
+        sender->wanted_ns != 0) { /* the first one follows the handshake */
         reading->wants++;
         reading->prompt += prompt;
         reading->answered += tracked->answered;
@@ -137,7 +138,7 @@ static void blackbox_read(struct blackbox *blackbox)
                       : 100 * reading.answered >= HABIT_PERCENT * reading.wants ? BEFORE_ANSWER
                                                                                 : WITHOUT_ANSWER;
     int64_t outage_ns =
-        blackbox->struck_ns != NS_NEVER ? MIN(blackbox->disturbed_ns - blackbox->struck_ns, BACKOFF_MAX_NS) : 0;
+        blackbox->injected_ns != NS_NEVER ? MIN(blackbox->disturbed_ns - blackbox->injected_ns, BACKOFF_MAX_NS) : 0;
     blackbox->due_ns = blackbox->verdict->active > 0
                            ? NS_NEVER
                            : blackbox->disturbed_ns + MAX(patience_ns(blackbox->verdict), outage_ns);
@@ -186,7 +187,7 @@ static void ending_judge(const struct blackbox *blackbox)
         const struct seen_fault *outage = outage_at(verdict, i);
         verdict->left_down |= outage->flags == (AFFECTS_PROGRAM | AFFECTS_DEAD) && outage->ended_ns == NS_NEVER;
     }
-    verdict->had_no_time = verdict->struck && end->how == GUEST_EXITED && end->status == 0 &&
+    verdict->had_no_time = verdict->injected && end->how == GUEST_EXITED && end->status == 0 &&
                            (blackbox->due_ns == NS_NEVER || end->time_ns - blackbox->disturbed_ns <= MOMENT_NS);
     verdict_end_judge(verdict, blackbox->due_ns <= end->time_ns);
 }

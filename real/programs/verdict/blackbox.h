@@ -39,9 +39,9 @@ struct blackbox {
     struct program_verdict *verdict;
     const GArray *sightings;
     GArray *calls;
-    int64_t struck_ns, last_struck_ns; /* the first and the last fault began; NS_NEVER: none has */
-    int64_t disturbed_ns, due_ns;      /* the last one began or ended; the program must be at work again */
-    int64_t answered_ns;               /* the last answer of the broker to a sender */
+    int64_t injected_ns, last_injected_ns; /* the first and the last fault began; NS_NEVER: none has */
+    int64_t disturbed_ns, due_ns;          /* the last one began or ended; the program must be at work again */
+    int64_t answered_ns;                   /* the last answer of the broker to a sender */
     enum habit_of_sender habit;
     uint32_t worker;   /* the process of the last line `done` */
     int64_t worked_ns; /* ... and its time; 0: there is none */

@@ -223,7 +223,7 @@ static struct frontier frontier_find(const struct blackbox *blackbox)
             continue;
         frontier.first_ns = MIN(frontier.first_ns, job->wanted_ns);
         frontier.last_ns = MAX(frontier.last_ns, job->wanted_ns);
-        frontier.calm_ns = job->done_ns < blackbox->struck_ns ? job->done_ns - job->wanted_ns : frontier.calm_ns;
+        frontier.calm_ns = job->done_ns < blackbox->injected_ns ? job->done_ns - job->wanted_ns : frontier.calm_ns;
         if (job->done_ns > MAX(lately_ns, blackbox->disturbed_ns) && verdict->end->how != GUEST_EXITED)
             frontier.oldest_ns = MIN(frontier.oldest_ns, job->wanted_ns);
     }

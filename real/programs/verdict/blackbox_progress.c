@@ -191,7 +191,7 @@ static struct transfers traffic_of(const struct blackbox *blackbox, uint32_t pro
         opened_ns = seen->kind == SEEN_OPENED ? MIN(opened_ns, seen->time_ns) : opened_ns;
         if (seen->kind == kind && seen->time_ns >= traffic.from_ns)
             rhythm_add(&traffic.after, seen->time_ns);
-        else if (seen->kind == kind && seen->time_ns <= blackbox->struck_ns &&
+        else if (seen->kind == kind && seen->time_ns <= blackbox->injected_ns &&
                  seen->time_ns - SETTLED_NS >= opened_ns && rhythm_add(&traffic.before, seen->time_ns))
             traffic.unasked += seen->time_ns - sent_ns > ADJACENT_NS;
         sent_ns = seen->kind == SEEN_SENT ? seen->time_ns : sent_ns;
@@ -201,7 +201,7 @@ static struct transfers traffic_of(const struct blackbox *blackbox, uint32_t pro
 
 static bool traffic_has_collapsed(const struct blackbox *blackbox, const struct transfers *traffic)
 {
-    if (!rhythm_reaches(&traffic->before, blackbox->struck_ns))
+    if (!rhythm_reaches(&traffic->before, blackbox->injected_ns))
         return false;
     int64_t expected = (blackbox->verdict->end->time_ns - traffic->from_ns) / rhythm_gap_ns(&traffic->before);
     return expected >= EXPECTED_MIN && traffic->after.count < expected / COLLAPSE;
@@ -262,8 +262,8 @@ static bool wants_judge(const struct blackbox *blackbox, uint32_t process, const
         wants = accepted;
         was_busy = true;
     }
-    bool with_fault = rhythm_reaches(&wants, blackbox->struck_ns) &&
-                      wants.last_ns <= blackbox->last_struck_ns + rhythm_gap_ns(&wants) + ADJACENT_NS;
+    bool with_fault = rhythm_reaches(&wants, blackbox->injected_ns) &&
+                      wants.last_ns <= blackbox->last_injected_ns + rhythm_gap_ns(&wants) + ADJACENT_NS;
     bool complains = process_record(blackbox->verdict, process)->error_ns >= wants.last_ns && !standing->is_connected;
     if (with_fault && (was_busy || is_open || complains || !standing->is_connected))
         halt_add(blackbox, process, false, was_busy || is_open || complains ? weight : OUTCOME_UNTESTED, wants.last_ns);
@@ -283,11 +283,11 @@ static void process_judge(const struct blackbox *blackbox, uint32_t process)
     bool is_away = !standing.is_connected && (standing.lost != NULL || standing.is_deaf);
     bool is_silent = !has_jobs && !is_away && traffic_has_collapsed(blackbox, &traffic);
     bool was_busy = has_jobs ? (verdict->workers & process_part(verdict, process)) != 0 && listens
-                             : listens || rhythm_reaches(&traffic.before, blackbox->struck_ns);
+                             : listens || rhythm_reaches(&traffic.before, blackbox->injected_ns);
     if ((is_away && was_busy) || (is_silent && listens && another_sends(blackbox, process)))
-        halt_add(blackbox, process, listens, weight, blackbox->last_struck_ns);
+        halt_add(blackbox, process, listens, weight, blackbox->last_injected_ns);
     else if (is_silent && !listens && traffic.after.count < STEADY_COUNT)
-        halt_add(blackbox, process, false, OUTCOME_UNTESTED, blackbox->last_struck_ns);
+        halt_add(blackbox, process, false, OUTCOME_UNTESTED, blackbox->last_injected_ns);
 }
 
 static bool broker_has_responded_again(const struct blackbox *blackbox, uint32_t process)
@@ -329,7 +329,7 @@ static void lines_pace_judge(const struct blackbox *blackbox)
     }
     if (from_ns != NS_NEVER && blackbox->due_ns != NS_NEVER && verdict->symptoms[SYMPTOM_CONSUMER_AWAY].count == 0)
         pace_judge(verdict, finished_ns, MAX(from_ns, blackbox->disturbed_ns + patience_short_ns(verdict)),
-                   instance_of(OUTCOME_FAILED, blackbox->struck_ns, 0, blackbox->worker));
+                   instance_of(OUTCOME_FAILED, blackbox->injected_ns, 0, blackbox->worker));
 }
 
 void progress_judge(const struct blackbox *blackbox)

@@ -227,7 +227,7 @@ void verdict_end(struct program_verdict *verdict, bool complete)
         letters_end(verdict);
         jobs_judge(verdict);
     }
-    bool progresses = complete && verdict->detailed && verdict->struck;
+    bool progresses = complete && verdict->detailed && verdict->injected;
     if (progresses) {
         workers_end(verdict);
         paces_end(verdict);
@@ -238,7 +238,7 @@ void verdict_end(struct program_verdict *verdict, bool complete)
     const struct follow *follow = verdict->follow;
     verdict_end_judge(verdict, follow->due_ns <= follow->end->time_ns && !verdict->left_down);
     causes_find(verdict);
-    verdict->had_no_time = verdict->struck && program_content(follow) &&
+    verdict->had_no_time = verdict->injected && program_content(follow) &&
                            (follow->active > 0 || follow->end->time_ns - follow->disturbed_ns <= MOMENT_NS);
     g_clear_pointer(&verdict->follow, follow_free);
     verdict_judge(verdict);

@@ -125,7 +125,7 @@ struct program_verdict {
     uint32_t active;        /* outages that have not ended */
     struct score score;
     uint32_t workers, senders; /* the parts of the program that finish work, and those that send it */
-    bool struck;               /* a fault has begun */
+    bool injected;             /* a fault has begun */
     bool left_down;            /* ... has ended the program, and it has not been started again */
     bool had_no_time;          /* the command has succeeded during a fault, or a moment after the last one */
     bool detailed;             /* the inputs have signs. Older ones keep the rules of their release */

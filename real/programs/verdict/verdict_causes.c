@@ -39,7 +39,7 @@ static enum symptom_cause absence_cause(const struct follow *follow, const struc
 {
     if (!course->lost->noticed && course->lost->heartbeat_s == 0)
         return CAUSE_DEAF;
-    if (follow->disturbed_ns - course->lost->lost_ns > MOMENT_NS / 2 && follow->disturbed_ns > follow->struck_ns)
+    if (follow->disturbed_ns - course->lost->lost_ns > MOMENT_NS / 2 && follow->disturbed_ns > follow->injected_ns)
         return CAUSE_GIVES_UP;
     return course->was_back ? CAUSE_SECOND_LOSS : CAUSE_NEVER_DIALS;
 }

@@ -186,7 +186,7 @@ static void session_end(struct program_verdict *verdict, struct session *session
     session->orderly = how == WIRE_END_ORDERLY;
     session->noticed = session->killed || session->told_ns != NS_NEVER ||
                        (how != WIRE_END_OF_RUN && follow->end->time_ns - now_ns > MOMENT_NS);
-    if (!verdict->detailed || !verdict->struck || session->orderly || session->told_ns != NS_NEVER)
+    if (!verdict->detailed || !verdict->injected || session->orderly || session->told_ns != NS_NEVER)
         return;
     if (how == WIRE_END_OF_RUN && session->silent_ns != NS_NEVER && follow->end->how != GUEST_DISMISSED) {
         session->may_go_on = true;
@@ -257,7 +257,7 @@ void presence_fault(struct program_verdict *verdict, const struct history_event 
     const struct fault_kind *kind = fault->kind->ways != NULL ? fault->kind->ways[fault->how] : fault->kind;
     bool begins = event->kind == HISTORY_FAULT_BEGINS;
     uint32_t step = kind->ends_with == NULL ? 0 : begins ? 1 : UINT32_MAX;
-    verdict->struck |= begins;
+    verdict->injected |= begins;
     if (event->time_ns > follow->end->time_ns)
         return;
     bool disturbs = kind->clock != FAULT_CLOCK_RIGHT ? !shape_clock_fault_is_unnoticed(shape, fault)
@@ -266,7 +266,7 @@ void presence_fault(struct program_verdict *verdict, const struct history_event 
         outage_follow(verdict, event, fault);
         follow->active += step;
         follow->disturbed_ns = event->time_ns;
-        follow->struck_ns = begins ? event->time_ns : follow->struck_ns;
+        follow->injected_ns = begins ? event->time_ns : follow->injected_ns;
     }
     if (event->actor == shape->guest && event->value == shape->guest) {
         bool ends = kind == &fault_kill || kind == &fault_stop || kind == &fault_power_off;
@@ -307,7 +307,7 @@ static void error_note(struct program_verdict *verdict, struct session *session,
         process->refusal = verdict->follow->input.frame.count;
     }
     verdict->follow->touched |= verdict->follow->active > 0;
-    if (verdict->struck)
+    if (verdict->injected)
         subscriptions_end(verdict, session, (struct selection){channel == 0 ? ANY : channel, ANY, ANY, false}, now_ns);
 }
 
@@ -383,7 +383,7 @@ static void session_observed(struct program_verdict *verdict, struct session *se
         session_lose(verdict, session, (int64_t)seen->position);
     } else if (seen->kind == OBSERVE_LOST && session->ended_ns == NS_NEVER) {
         session->troubled_ns = event->time_ns;
-        follow->touched |= verdict->struck;
+        follow->touched |= verdict->injected;
         subscriptions_end(verdict, session, (struct selection){follow->channel, ANY, seen->queue, true},
                           (int64_t)seen->position);
     } else if (seen->kind == OBSERVE_OPENED && of_consumer && !session->killed) {
@@ -395,7 +395,7 @@ static void session_observed(struct program_verdict *verdict, struct session *se
         queue_use(follow, seen->queue, event->time_ns);
     } else if (seen->kind == OBSERVE_ANSWER && (seen->flags & FRAME_NEGATIVE) != 0) {
         session->troubled_ns = event->time_ns;
-        follow->touched |= verdict->struck;
+        follow->touched |= verdict->injected;
     } else if (seen->kind == OBSERVE_DELIVERED) {
         struct process *process = process_of(follow, session);
         verdict->workers |= process_part(verdict, session->process);
@@ -570,6 +570,6 @@ void presence_end(struct program_verdict *verdict, bool publishers_idle)
         follow->touched |= presence->nodes[node].interrupted;
     for (enum symptom symptom = 0; symptom <= SYMPTOM_BROKER; symptom++)
         follow->touched |= verdict->symptoms[symptom].count > 0;
-    if (verdict->detailed && verdict->struck && verdict->connections > 0 && !follow->touched)
+    if (verdict->detailed && verdict->injected && verdict->connections > 0 && !follow->touched)
         symptom_add(verdict, SYMPTOM_UNTOUCHED, (struct instance){.weight = OUTCOME_UNTESTED});
 }

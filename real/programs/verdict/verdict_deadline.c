@@ -58,7 +58,7 @@ static void comeback_add(struct comeback *comeback, const struct follow *follow,
     comeback->noticed_ns = MAX(comeback->noticed_ns, notice_ns(session));
     if (!session->noticed && !session->may_go_on && session->heartbeat_s == 0)
         comeback->deaf_ns = MAX(session->lost_ns, 1);
-    if (session->ended_ns < follow->struck_ns)
+    if (session->ended_ns < follow->injected_ns)
         return;
     if (comeback->lost++ == 0 || session->lost_ns < comeback->lost_ns)
         comeback->lost_ns = session->lost_ns;
@@ -73,9 +73,9 @@ static void process_settle(const struct program_verdict *verdict, struct process
                          ns_later(comeback->noticed_ns, patience_ns(verdict)));
     process->due_ns = follow->active > 0 ? NS_NEVER : due_ns;
     process->is_back = comeback->lost > 0 && comeback->replaced == comeback->lost;
-    if (process->is_back && process->refused_ns < follow->struck_ns)
+    if (process->is_back && process->refused_ns < follow->injected_ns)
         process->due_ns =
-            MIN(process->due_ns, ns_later(MAX(comeback->back_ns, follow->struck_ns), patience_short_ns(verdict)));
+            MIN(process->due_ns, ns_later(MAX(comeback->back_ns, follow->injected_ns), patience_short_ns(verdict)));
     if (comeback->deaf_ns != 0 && !verdict->left_down)
         process->due_ns = MIN(process->due_ns, ns_later(comeback->noticed_ns, patience_ns(verdict)));
 }
@@ -91,7 +91,7 @@ void patience_settle(struct program_verdict *verdict)
     for (guint i = 0; i < follow->processes->len; i++) {
         struct process *process = &g_array_index(follow->processes, struct process, i);
         process->due_ns = 0;
-        if (verdict->struck && process->first_ns != NS_NEVER)
+        if (verdict->injected && process->first_ns != NS_NEVER)
             process_settle(verdict, process, &comebacks[i]);
         follow->due_ns = MAX(follow->due_ns, process->due_ns);
     }

@@ -153,9 +153,9 @@ static void wait_judge(struct program_verdict *verdict, const struct job_wait *w
     score->wait_ns = MAX(score->wait_ns, waited_ns);
     score->pause_ns = MAX(score->pause_ns, still_ns);
     late.cause = limit_ns != 0 ? CAUSE_UNKNOWN : CAUSE_STANDSTILL;
-    if (limit_ns != 0
-            ? waited_ns > limit_ns
-            : verdict->struck && !job_at(verdict, wait->job)->waits && still_ns > STANDSTILL_NS + patience_ns(verdict))
+    if (limit_ns != 0 ? waited_ns > limit_ns
+                      : verdict->injected && !job_at(verdict, wait->job)->waits &&
+                            still_ns > STANDSTILL_NS + patience_ns(verdict))
         symptom_add(verdict, SYMPTOM_LATE, late);
 }
 

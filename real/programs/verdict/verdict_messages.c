@@ -117,7 +117,7 @@ static uint32_t original_find(struct program_verdict *verdict, const struct hist
     const struct follow *follow = verdict->follow;
     bool may_be_call = follow->session != NULL && process_of(follow, follow->session)->subscribes &&
                        (follow->active > 0 || follow->session->silent_ns != NS_NEVER) &&
-                       follow->struck_ns - first->time_ns <= patience_ns(verdict);
+                       follow->injected_ns - first->time_ns <= patience_ns(verdict);
     bool may_be_missed = verdict->detailed && ((first->flags & IS_CONFIRMED) == 0 || may_be_call) &&
                          event->time_ns - first->time_ns >= RETRY_NS &&
                          (follow->active > 0 || follow->disturbed_ns > first->time_ns);
@@ -181,7 +181,7 @@ static void publish_add(struct program_verdict *verdict, const struct history_ev
     original->last = sequence;
     original->needless +=
         (original->flags & IS_SETTLED) != 0 && (seen->value & (PUBLISH_NAMED | PUBLISH_SIMILAR)) == PUBLISH_NAMED;
-    verdict->follow->messages->repeats |= original->needless > 0 && !verdict->struck;
+    verdict->follow->messages->repeats |= original->needless > 0 && !verdict->injected;
     verdict->messages += sends == 1;
     verdict->sent_again += sends == 2;
     verdict->without_confirms += sends == 1 && seen->tag == 0;
@@ -537,6 +537,6 @@ void messages_end(struct program_verdict *verdict)
     for (uint32_t producer = verdict->shape->node_count; producer <= verdict->shape->guest; producer++)
         recorder_foreach_gone(verdict->follow->recorder, producer, publish_is_gone, verdict);
     discards_judge(verdict);
-    if (verdict->detailed && verdict->struck)
+    if (verdict->detailed && verdict->injected)
         confirms_judge(verdict);
 }

@@ -73,7 +73,7 @@ enum symptom_cause exit_cause(const struct program_verdict *verdict)
     }
     if (verdict->symptoms[SYMPTOM_DIED].count > 0)
         return verdict->symptoms[SYMPTOM_DIED].first.cause;
-    return verdict->struck ? CAUSE_UNEXPLAINED_EXIT : CAUSE_UNKNOWN;
+    return verdict->injected ? CAUSE_UNEXPLAINED_EXIT : CAUSE_UNKNOWN;
 }
 
 void processes_judge(struct program_verdict *verdict)
@@ -87,7 +87,7 @@ void processes_judge(struct program_verdict *verdict)
         bool is_final =
             verdict->end->how == GUEST_EXITED || verdict->end->time_ns - record->ended_ns >= patience_ns(verdict);
         struct instance death = instance_of(is_final ? OUTCOME_FAILED : OUTCOME_UNTESTED, record->ended_ns, 0, process);
-        death.cause = verdict->struck ? CAUSE_UNCAUGHT : CAUSE_UNKNOWN;
+        death.cause = verdict->injected ? CAUSE_UNCAUGHT : CAUSE_UNKNOWN;
         symptom_add(verdict, SYMPTOM_DIED, death);
     }
 }

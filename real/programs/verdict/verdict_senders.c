@@ -96,7 +96,7 @@ static struct stretch *stretch_latest(const struct follow *follow, bool polls)
 
 static void stretch_refuse(const struct program_verdict *verdict, struct stretch *stretch, int64_t now_ns)
 {
-    if (stretch == NULL || !verdict->struck)
+    if (stretch == NULL || !verdict->injected)
         return;
     stretch->refused_ns = now_ns;
     stretch->since_refusal = 0;

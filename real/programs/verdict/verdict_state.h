@@ -109,7 +109,7 @@ struct follow {
 
     /* Faults up to the end of the guest, except those that only slow something */
     uint32_t active;
-    int64_t struck_ns, disturbed_ns; /* the last one began; the last one began or ended */
+    int64_t injected_ns, disturbed_ns; /* the last one began; the last one began or ended */
     bool touched;
     bool acknowledges; /* the program has sent an acknowledgement */
     int64_t due_ns;    /* at the end: the latest one of all processes */

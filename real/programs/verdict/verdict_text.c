@@ -137,7 +137,7 @@ static const struct symptom_row {
 };
 
 /* Why a symptom is undecided, if more time would not help. */
-static const char *const doubts[SYMPTOMS] = {
+static const char *const undecided_reasons[SYMPTOMS] = {
     [SYMPTOM_BROKER] = "crashq cannot tell whether the program or the broker is at fault",
     [SYMPTOM_ARRIVED] = "its publisher is idle: it may have finished, or may still wait for a confirm",
     [SYMPTOM_REPEATED] = "this went on to the end: other work may wait behind it",
@@ -178,7 +178,7 @@ static bool consumer_hangs(const struct program_verdict *verdict, enum symptom s
 static enum outcome_kind symptom_weight(const struct program_verdict *verdict, enum symptom symptom)
 {
     bool needs_fault = (symptom < SYMPTOM_WANTED || symptom > SYMPTOM_UNFINISHED) && symptom != SYMPTOM_DISCARDED;
-    if ((!verdict->struck && needs_fault && !consumer_hangs(verdict, symptom)) ||
+    if ((!verdict->injected && needs_fault && !consumer_hangs(verdict, symptom)) ||
         symptom_expectation(verdict, symptom) != NULL)
         return OUTCOME_HELD;
     return verdict->symptoms[symptom].first.weight;
@@ -307,14 +307,14 @@ static void symptom_report(struct program_verdict *verdict, enum symptom symptom
             row->remedy;
         return;
     }
-    bool open = (count->first.weight == OUTCOME_UNTESTED && verdict->struck) || weight == OUTCOME_UNTESTED;
+    bool open = (count->first.weight == OUTCOME_UNTESTED && verdict->injected) || weight == OUTCOME_UNTESTED;
     const char *remedy = remedy_find(verdict, symptom);
     const char *key = symptom == SYMPTOM_DIED && verdict->end->status != 0 ? REMARK_OF_STATUS : row->key;
     GString *text = g_string_new(NULL);
     symptom_describe(verdict, symptom, text);
     verdict->symptoms[symptom].mistake = mistake_name(verdict, symptom);
-    if (open && doubts[symptom] != NULL) {
-        g_string_append_printf(text, ", and %s", doubts[symptom]);
+    if (open && undecided_reasons[symptom] != NULL) {
+        g_string_append_printf(text, ", and %s", undecided_reasons[symptom]);
     } else if (open && count->first.cause != CAUSE_UNREPORTED) {
         g_string_append(text, ", but the run cannot show that this is final");
         remedy = verdict->end->how == GUEST_EXITED ? LONGER_WORK : MORE_TIME;
@@ -325,7 +325,7 @@ static void symptom_report(struct program_verdict *verdict, enum symptom symptom
     if (weight == OUTCOME_FAILED && verdict->example.sequence == 0)
         verdict->example = count->first.message;
     struct judgement *remark = judgement_add(verdict->remarks, weight, key, g_string_free(text, FALSE));
-    remark->too_soon = open && doubts[symptom] == NULL && count->first.cause != CAUSE_UNREPORTED;
+    remark->too_soon = open && undecided_reasons[symptom] == NULL && count->first.cause != CAUSE_UNREPORTED;
     remark->remedy = remedy;
 }
 
@@ -365,7 +365,8 @@ static void ledger_report(struct program_verdict *verdict)
     if (verdict->shape == NULL && (ledger->wanted == 0 || ledger->done == 0))
         remark_add(verdict, OUTCOME_HELD,
                    g_strdup("losses were not tested, because the ledger lacks 'want' or 'done'"));
-    else if (verdict->detailed && verdict->struck && ledger->lines == 0 && verdict->messages + verdict->deliveries > 0)
+    else if (verdict->detailed && verdict->injected && ledger->lines == 0 &&
+             verdict->messages + verdict->deliveries > 0)
         remark_add(verdict, OUTCOME_HELD,
                    g_strdup("without a ledger, crashq cannot see work that was never published, acknowledged too "
                             "early, or done twice"))
@@ -389,7 +390,7 @@ static void patterns_report(struct program_verdict *verdict)
         const char *pattern = served_ledger_pattern(verdict->scenario, sign);
         if (pattern == NULL || sign == SIGN_REFUSED || ledger->by_word[sign] > 0 ||
             (sign == SIGN_DONE && ledger->by_word[SIGN_ONCE] > 0) ||
-            (verdict->struck && judgements_first(verdict->remarks, OUTCOME_FAILED) != NULL))
+            (verdict->injected && judgements_first(verdict->remarks, OUTCOME_FAILED) != NULL))
             continue;
         g_autofree char *shown = text_escaped(pattern, "");
         judgement_add(verdict->remarks, OUTCOME_UNTESTED, REMARK_OF_PATTERN,
@@ -431,7 +432,7 @@ static void ending_report(struct program_verdict *verdict)
 
 static void refusals_report(struct program_verdict *verdict)
 {
-    bool idle = verdict->struck && verdict->messages + verdict->deliveries == 0;
+    bool idle = verdict->injected && verdict->messages + verdict->deliveries == 0;
     if (verdict->refusals > 0)
         remark_add(verdict, idle ? OUTCOME_UNTESTED : OUTCOME_HELD,
                    g_strdup_printf("the broker refused %" G_GUINT64_FORMAT " command%s, the last with error %u%s",
@@ -444,11 +445,11 @@ static void refusals_report(struct program_verdict *verdict)
 static void gaps_report(struct program_verdict *verdict)
 {
     const struct scenario *scenario = verdict->scenario;
-    if (verdict->struck && verdict->without_confirms > 0 && verdict->symptoms[SYMPTOM_NO_CONFIRM].count == 0 &&
+    if (verdict->injected && verdict->without_confirms > 0 && verdict->symptoms[SYMPTOM_NO_CONFIRM].count == 0 &&
         verdict->ledger.wanted == 0 && scenario->program.may_lose == NULL)
         remark_add(verdict, OUTCOME_HELD,
                    g_strdup("the program publishes without confirms, so a fault at another moment can lose messages"));
-    if (verdict->struck && verdict->connections > 0 && verdict->connection.losses == 0 &&
+    if (verdict->injected && verdict->connections > 0 && verdict->connection.losses == 0 &&
         verdict->symptoms[SYMPTOM_UNTOUCHED].count == 0)
         remark_add(verdict, OUTCOME_HELD, g_strdup("the program lost no connection, so reconnecting was not tested"));
     if (verdict->left_down)
@@ -524,7 +525,7 @@ GArray *verdict_measures(const struct program_verdict *verdict)
         const struct symptom_count *count = &verdict->symptoms[symptom];
         const struct scenario_expectation *expectation = symptom_expectation(verdict, symptom);
         bool waived = expectation != NULL && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
-        bool is_certain = symptom == SYMPTOM_UNTOUCHED || doubts[symptom] != NULL;
+        bool is_certain = symptom == SYMPTOM_UNTOUCHED || undecided_reasons[symptom] != NULL;
         bool open = (count->count > 0 && count->first.weight == OUTCOME_UNTESTED && !is_certain) ||
                     (symptom == SYMPTOM_WANTED && verdict->ledger.unmatched && count->count == 0) ||
                     (symptom == SYMPTOM_ACKNOWLEDGED && verdict->ledger.unlisted > 0 && count->count == 0) ||

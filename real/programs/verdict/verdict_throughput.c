@@ -21,7 +21,7 @@ void paces_observed(struct program_verdict *verdict, const struct history_event 
     if (seen->kind == OBSERVE_QUEUE && seen->actor == follow->queues[seen->queue].leader) {
         struct pace *pace = &follow->queues[seen->queue].pace;
         uint64_t depth = seen->value + seen->tag; /* without a prefetch, the backlog is at the consumer */
-        pace->calm_depth = verdict->struck ? pace->calm_depth : MAX(pace->calm_depth, depth);
+        pace->calm_depth = verdict->injected ? pace->calm_depth : MAX(pace->calm_depth, depth);
         bool waits = seen->value > 0 || depth > pace->calm_depth;
         pace->backlog_ns = !waits ? 0 : pace->backlog_ns != 0 ? pace->backlog_ns : MAX(event->time_ns, 1);
     } else if (seen->kind == OBSERVE_COMPLETED && seen->actor == verdict->shape->guest && follow->session != NULL) {
@@ -55,9 +55,9 @@ static guint times_densest(const GArray *times_ns, guint first, int64_t length_n
 }
 
 /* The last third of the time before the fault must be faster, too, because a rate limit can permit a first burst. */
-static double pace_slowdown(const GArray *finished_ns, int64_t struck_ns, int64_t from_ns, int64_t end_ns)
+static double pace_slowdown(const GArray *finished_ns, int64_t injected_ns, int64_t from_ns, int64_t end_ns)
 {
-    guint first = time_find(finished_ns, struck_ns - BEFORE_NS), past = time_find(finished_ns, struck_ns);
+    guint first = time_find(finished_ns, injected_ns - BEFORE_NS), past = time_find(finished_ns, injected_ns);
     guint after = time_find(finished_ns, from_ns);
     if (past - first < BEFORE_COUNT || end_ns - from_ns < AFTER_MIN_NS || finished_ns->len - after < 2)
         return 0;
@@ -65,7 +65,7 @@ static double pace_slowdown(const GArray *finished_ns, int64_t struck_ns, int64_
     int64_t span_ns = last_ns - g_array_index(finished_ns, int64_t, first);
     guint lately = past - time_find(finished_ns, last_ns - span_ns / 3);
     bool goes_on = end_ns - g_array_index(finished_ns, int64_t, finished_ns->len - 1) < (end_ns - from_ns) / 2;
-    if (!goes_on || span_ns < BEFORE_MIN_NS || struck_ns - last_ns > span_ns / 3 ||
+    if (!goes_on || span_ns < BEFORE_MIN_NS || injected_ns - last_ns > span_ns / 3 ||
         SLOWER * times_densest(finished_ns, after, span_ns) > past - first ||
         SLOWER * times_densest(finished_ns, after, span_ns / 3) > lately)
         return 0;

@@ -115,7 +115,7 @@ void work_input(struct program_verdict *verdict, int64_t now_ns)
         fate_of(book, &input->frame.message)->work = (uint32_t)input->alike;
 }
 
-static void guest_observed(const struct follow *follow, const struct history_event *event, bool struck)
+static void guest_observed(const struct follow *follow, const struct history_event *event, bool injected)
 {
     const struct work_book *book = follow->book;
     const struct observation *seen = event->observation;
@@ -133,7 +133,7 @@ static void guest_observed(const struct follow *follow, const struct history_eve
         *(seen->kind == OBSERVE_ATTEMPTED ? &fate->published_ns : &fate->acknowledged_ns) = event->time_ns;
         fate->message.route = seen->queue;
         fate->process = follow->session != NULL ? follow->session->process : 0;
-        fate->flags |= seen->kind == OBSERVE_COMPLETED && !struck ? FATE_EARLY : 0U;
+        fate->flags |= seen->kind == OBSERVE_COMPLETED && !injected ? FATE_EARLY : 0U;
     }
 }
 
@@ -144,7 +144,7 @@ void work_observed(struct program_verdict *verdict, const struct history_event *
     if (served_of(verdict->shape->scenario)->work->len == 0)
         return;
     if (seen->actor == verdict->shape->guest)
-        guest_observed(follow, event, verdict->struck);
+        guest_observed(follow, event, verdict->injected);
     else if (seen->message.producer != verdict->shape->guest)
         return;
     else if (seen->kind == OBSERVE_COMPLETED)

@@ -189,7 +189,7 @@ static void search_extend(const struct program_verdict *verdict, uint64_t method
     struct search *search = &workers->search;
     if (method != METHOD_QUEUE_DECLARE && method != METHOD_QUEUE_BIND && method != METHOD_BASIC_CONSUME)
         return;
-    workers->probes |= !verdict->struck;
+    workers->probes |= !verdict->injected;
     search->gap_ns = search->count++ == 0 ? 0 : MAX(search->gap_ns, now_ns - search->last_ns);
     search->last_ns = now_ns;
     search->session = verdict->follow->session;
@@ -231,7 +231,7 @@ static void removal_add(const struct program_verdict *verdict, const struct hist
         return;
     struct instance removal = {.time_ns = event->time_ns, .message = seen->message, .process = consumer->process};
     removal.message.route = seen->queue;
-    if (verdict->struck && (follow->active > 0 || event->time_ns - follow->disturbed_ns <= patience_ns(verdict)))
+    if (verdict->injected && (follow->active > 0 || event->time_ns - follow->disturbed_ns <= patience_ns(verdict)))
         g_array_append_val(follow->workers->removals, removal);
     else
         follow->workers->has_poison = true;
@@ -312,12 +312,12 @@ static void holder_judge(struct program_verdict *verdict, const struct holder *h
     }
     bool overtaken = holder->answered_tag > GPOINTER_TO_SIZE(g_tree_node_key(first));
     bool full = follow->queues[oldest->queue].ready || (uint32_t)g_tree_nnodes(holder->deliveries) >= worker->batch;
-    bool resumed = holder->answered_ns > follow->struck_ns;
+    bool resumed = holder->answered_ns > follow->injected_ns;
     int64_t since_ns = overtaken ? oldest->time_ns : MAX(oldest->time_ns, holder->answered_ns);
     int64_t allowed_ns =
         overtaken ? 2 * delay_allowed_ns(verdict, &worker->hold) : delay_allowed_ns(verdict, &worker->wait);
     bool quiet = end_ns - since_ns >= allowed_ns;
-    bool unproven = worker->acknowledged_ns <= follow->struck_ns && !program_finished(follow) &&
+    bool unproven = worker->acknowledged_ns <= follow->injected_ns && !program_finished(follow) &&
                     !worker_is_fruitless(verdict, worker);
     if (quiet ? overtaken || full || !resumed : unproven)
         stall_add(verdict, holder->session, oldest->queue, since_ns, allowed_ns);
@@ -356,7 +356,7 @@ static int64_t replacement_due_ns(const struct program_verdict *verdict, const s
     for (uint32_t later = queue->successor; source->direct && later < verdict->shape->scenario->queue_count; later++)
         if (follow->workers->first_fed_ns[later] > source->recent_ns[0]) /* the caller has changed its queue again */
             return NS_NEVER;
-    return MAX(queue->resumed_ns, follow->struck_ns) + BINDING_NS;
+    return MAX(queue->resumed_ns, follow->injected_ns) + BINDING_NS;
 }
 
 /* Each queue of the source that a fault has removed needs a new one. */

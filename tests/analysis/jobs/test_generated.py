@@ -19,23 +19,23 @@ class System:
     """A tree of queues and consumers. `last` lists, for each producer group, the consumer groups that end its branches."""
 
     def __init__(self, seed):
-        self.dice = dice = random.Random(seed)
+        self.rng = rng = random.Random(seed)
         self.scenario = {"seed": seed, "duration": "3s", "cluster": {"nodes": 3}, "queues": {}, "producers": {}, "consumers": {},
-                         "drain": dice.choice([{"for": "1m"}, {"for": "100ms", "heal": "none"}])}
-        self.last = {name: self.add_producer(name) for name in ["p", "r"][:dice.randint(1, 2)]}
-        self.warm_up_ms = dice.choice([0, 0, 500])
-        self.deadline_ms = round(10 ** dice.uniform(1.3, 3.3))
+                         "drain": rng.choice([{"for": "1m"}, {"for": "100ms", "heal": "none"}])}
+        self.last = {name: self.add_producer(name) for name in ["p", "r"][:rng.randint(1, 2)]}
+        self.warm_up_ms = rng.choice([0, 0, 500])
+        self.deadline_ms = round(10 ** rng.uniform(1.3, 3.3))
         self.scenario["warm-up"] = f"{self.warm_up_ms}ms"
         self.scenario["expect"] = {"on-time": f"90% within {self.deadline_ms}ms"}
-        self.scenario["faults"] = [self.draw_fault() for _ in range(dice.randint(0, 3))]
+        self.scenario["faults"] = [self.draw_fault() for _ in range(rng.randint(0, 3))]
 
     def draw_fault(self):
-        dice = self.dice
-        consumer = "consumer " + dice.choice(list(self.scenario["consumers"]))
-        action, target = dice.choice([("kill", consumer), ("stall", consumer), ("pause", consumer), ("isolate", consumer),
+        rng = self.rng
+        consumer = "consumer " + rng.choice(list(self.scenario["consumers"]))
+        action, target = rng.choice([("kill", consumer), ("stall", consumer), ("pause", consumer), ("isolate", consumer),
                                       ("kill", "random"), ("power-off", "random"), ("isolate", "random"), ("isolate", "producer p")])
         end = "restart" if action in ("kill", "power-off") else "for"
-        return {"at": "uniform(500ms..3s)", action: target, end: dice.choice(["200ms", "1s", "5s"])}
+        return {"at": "uniform(500ms..3s)", action: target, end: rng.choice(["200ms", "1s", "5s"])}
 
     def add_queue(self, settings):
         name = f"q{len(self.scenario['queues'])}"
@@ -44,16 +44,16 @@ class System:
 
     def add_consumer(self, queue, settings):
         name = f"c{len(self.scenario['consumers'])}"
-        self.scenario["consumers"][name] = {"queue": queue, "count": self.dice.randint(1, 2),
-                                            "service": f"exponential({self.dice.randint(2, 60)}ms)", **settings}
+        self.scenario["consumers"][name] = {"queue": queue, "count": self.rng.randint(1, 2),
+                                            "service": f"exponential({self.rng.randint(2, 60)}ms)", **settings}
         return name
 
     def add_producer(self, name):
-        dice = self.dice
-        producer = dice.choice([{"rate": "10/s"}, {"every": "110ms", "count": 2}, {"rate": "10/s", "confirms": "false"},
+        rng = self.rng
+        producer = rng.choice([{"rate": "10/s"}, {"every": "110ms", "count": 2}, {"rate": "10/s", "confirms": "false"},
                                 {"rate": "10/s", "deadline": "300ms"}, {"closed-loop": {"in-flight": 2}, "messages": 30}])
         self.scenario["producers"][name] = producer
-        if dice.random() < 0.7:
+        if rng.random() < 0.7:
             producer["queue"], last = self.add_branch(depth=0, may_be_log=True)
             return last
         branches = [self.add_branch(depth=1, may_be_log=False) for _ in range(2)]
@@ -65,30 +65,30 @@ class System:
 
     def add_branch(self, depth, may_be_log):
         """Returns its first queue and its last consumers."""
-        dice = self.dice
-        kind = dice.choice(["plain", "plain", "delayed", "rejecting"] + ["log"] * may_be_log)
+        rng = self.rng
+        kind = rng.choice(["plain", "plain", "delayed", "rejecting"] + ["log"] * may_be_log)
         if kind == "log":  # with dedupe, a log keeps the names that the trace needs
             queue = self.add_queue({"kind": "log", "replication": "passive", "partitions": 2})
             member = {"session-timeout": "1s", "heartbeat-interval": "200ms", "dedupe": {}}
-            groups = [self.add_consumer(queue, {**member, "group": group}) for group in ["a", "b"][:dice.randint(1, 2)]]
+            groups = [self.add_consumer(queue, {**member, "group": group}) for group in ["a", "b"][:rng.randint(1, 2)]]
             return queue, self.add_rest(groups[0], depth) + groups[1:]
-        queue = self.add_queue(dice.choice(QUEUES))
+        queue = self.add_queue(rng.choice(QUEUES))
         if kind == "rejecting":
             return queue, [self.add_rejecting(queue)]
-        settings = dice.choice([{}, {"prefetch": 1}, {"ack": "first"}, {"ack": "auto"}, {"after-disconnect": "continue"},
+        settings = rng.choice([{}, {"prefetch": 1}, {"ack": "first"}, {"ack": "auto"}, {"after-disconnect": "continue"},
                                 {"dedupe": {"shared": "true", "claim-timeout": "1s"}}])
         last = self.add_rest(self.add_consumer(queue, settings), depth)
         return (self.add_queue({"ttl": "100ms", "dead-letter": {"queue": queue}}) if kind == "delayed" else queue), last
 
     def add_rest(self, consumer, depth):
-        if depth == 2 or self.dice.random() < 0.6:
+        if depth == 2 or self.rng.random() < 0.6:
             return [consumer]
         self.scenario["consumers"][consumer]["publish-to"], last = self.add_branch(depth + 1, may_be_log=True)
         return last
 
     def add_rejecting(self, queue):
         """Its work ends with the connection, so the trace shows every rejection."""
-        way = self.dice.choice(["requeue", "drop", "retry", "dead"])
+        way = self.rng.choice(["requeue", "drop", "retry", "dead"])
         if way in ("retry", "dead"):
             target = self.add_queue({"ttl": "200ms", "dead-letter": {"queue": queue}} if way == "retry" else {})
             self.scenario["queues"][queue]["dead-letter"] = {"queue": target}

@@ -29,31 +29,31 @@ def chain(queues, consumers, producer):
     }
 
 
-def faulty_pipeline(dice):
+def faulty_pipeline(rng):
     kinds = [{}, {"fsync": "never"}, {"replication": "quorum"}, {"replication": "active"},
              {"replication": "passive", "confirm-after": "primary", "ship": {"every": "200ms"}},
              {"replication": "passive", "kind": "log", "partitions": 2}]
-    queues = dice.choices(kinds, k=dice.randint(2, 4))
+    queues = rng.choices(kinds, k=rng.randint(2, 4))
     consumers = []
     for queue in queues:
-        consumer = {"count": dice.randint(1, 3), "service": f"exponential({dice.randint(1, 30)}ms)"}
+        consumer = {"count": rng.randint(1, 3), "service": f"exponential({rng.randint(1, 30)}ms)"}
         if "kind" in queue:  # with dedupe, a log keeps the names that the trace needs
             consumer.update({"session-timeout": "1s", "heartbeat-interval": "200ms", "dedupe": {}})
         else:
-            consumer["ack"] = dice.choice(["manual", "manual", "first", "auto"])
-        if dice.random() < 0.4:
-            consumer["dedupe"] = dice.choice([{}, {"shared": "true", "claim-timeout": "1s"}])
-        if len(consumers) + 1 < len(queues) and dice.random() < 0.2:
+            consumer["ack"] = rng.choice(["manual", "manual", "first", "auto"])
+        if rng.random() < 0.4:
+            consumer["dedupe"] = rng.choice([{}, {"shared": "true", "claim-timeout": "1s"}])
+        if len(consumers) + 1 < len(queues) and rng.random() < 0.2:
             consumer["publisher"] = {"confirms": "false"}
         consumers.append(consumer)
-    faults = [{"every": "exponential(1s)", "kill": f"consumer s{dice.randrange(len(queues))}", "restart": "200ms"},
+    faults = [{"every": "exponential(1s)", "kill": f"consumer s{rng.randrange(len(queues))}", "restart": "200ms"},
               {"at": "uniform(1s..3s)", "power-off": "random", "restart": "500ms"}]
     return {**chain(queues, consumers, {"rate": "20/s"}), "duration": "4s", "drain": {"for": "5m"}, "faults": faults,
-            "cluster": {"nodes": 3}, "network": {"latency": f"{10 ** dice.uniform(-1, 1.3):.2f}ms"}}
+            "cluster": {"nodes": 3}, "network": {"latency": f"{10 ** rng.uniform(-1, 1.3):.2f}ms"}}
 
 
-def measures_agree_with_the_trace(dice):
-    scenario = faulty_pipeline(dice)
+def measures_agree_with_the_trace(rng):
+    scenario = faulty_pipeline(rng)
     result = simulate(scenario)
     last = f"s{len(scenario['consumers']) - 1}."
     original, current, due, finished, duplicates = {}, {}, {}, {}, 0
@@ -73,14 +73,14 @@ def measures_agree_with_the_trace(dice):
     assert abs(result["latency"]["completion"]["mean"] / mean - 1) < 1e-4
 
 
-def a_tandem_matches_theory(dice):
+def a_tandem_matches_theory(rng):
     """By Burke's theorem, each stage of a tandem of M/M/1 queues adds 1 / (mu - lambda) to the mean latency."""
-    gap = 10 ** dice.uniform(-3, 2)
-    loads = [dice.uniform(0.1, 0.6) for _ in range(dice.randint(2, 5))]
+    gap = 10 ** rng.uniform(-3, 2)
+    loads = [rng.uniform(0.1, 0.6) for _ in range(rng.randint(2, 5))]
     consumers = [{"service": f"exponential({load * gap:.9f}s)"} for load in loads]
     result = simulate({
         **chain([{"durable": "false"}] * len(loads), consumers, {"rate": f"{1 / gap:.6f}/s"}),
-        "duration": f"{20000 * gap:.3f}s", "drain": {"for": f"{100 * gap:.3f}s"}, "seed": dice.randrange(1, 10**6),
+        "duration": f"{20000 * gap:.3f}s", "drain": {"for": f"{100 * gap:.3f}s"}, "seed": rng.randrange(1, 10**6),
         "cluster": {"cpu": "0s", "client-detector": {"timeout": "never"}},
         "network": {"latency": "0s", "bandwidth": "unlimited"}})
     ratio = result["latency"]["completion"]["mean"] / sum(load * gap / (1 - load) for load in loads)

@@ -91,7 +91,7 @@ static void a_rare_loss_comes_before_a_long_outage(void **state)
     assert_says(variants, "messages per run. Variant a had a publishing outage of 60 s");
 }
 
-static void a_small_loss_is_named_beside_a_large_one(void **state)
+static void a_small_loss_is_named_with_a_large_one(void **state)
 {
     (void)state;
     assert_says(VARIANT("a", EXACT("lost", 900)) VARIANT("b", EXACT("lost", 1)) VARIANT("c", ""),
@@ -331,9 +331,9 @@ static void a_lighter_load_is_not_a_lower_throughput(void **state)
 static void a_common_bound_is_that_of_the_variant_with_the_fewest_runs_that_count(void **state)
 {
     (void)state;
-#define STRUCK(name, counted)                                                                                          \
+#define INJECTED(name, counted)                                                                                        \
     VARIANT_WITH(name, "'struck': {'of_runs': 100, 'counted': " #counted ", 'faults': [{}]},", "")
-    assert_says(STRUCK("a", 90) STRUCK("b", 1) STRUCK("c", 100), "in a run with a fault could still be 95 %");
+    assert_says(INJECTED("a", 90) INJECTED("b", 1) INJECTED("c", 100), "in a run with a fault could still be 95 %");
 }
 
 static void rounding_hides_no_failure(void **state)
@@ -360,7 +360,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_difference_needs_intervals_that_are_apart),
         cmocka_unit_test(a_rare_loss_comes_before_a_long_outage),
-        cmocka_unit_test(a_small_loss_is_named_beside_a_large_one),
+        cmocka_unit_test(a_small_loss_is_named_with_a_large_one),
         cmocka_unit_test(a_trifle_does_not_come_before_a_long_wait),
         cmocka_unit_test(a_row_that_repeats_another_is_not_told),
         cmocka_unit_test(a_large_shared_harm_is_named_unless_a_stall_ordered_it),

@@ -63,7 +63,7 @@ static void a_lower_consumer_helps_a_full_one(void **state)
     end_held(host, PROPERTY_PRIORITY);
 }
 
-static void a_waiting_consumer_gets_nothing_beside_an_idle_active_one(void **state)
+static void a_waiting_consumer_gets_nothing_while_the_active_one_is_idle(void **state)
 {
     (void)state;
     struct oracle_host *host = two_consumers((struct queue_rules){.single_active = 1});
@@ -90,7 +90,7 @@ int main(void)
         cmocka_unit_test(fair_priorities_give_a_normal_message_each_third_turn),
         cmocka_unit_test(a_lower_consumer_waits_while_a_higher_one_has_room),
         cmocka_unit_test(a_lower_consumer_helps_a_full_one),
-        cmocka_unit_test(a_waiting_consumer_gets_nothing_beside_an_idle_active_one),
+        cmocka_unit_test(a_waiting_consumer_gets_nothing_while_the_active_one_is_idle),
         cmocka_unit_test(a_waiting_consumer_takes_over_and_stays_active),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

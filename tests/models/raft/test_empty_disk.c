@@ -26,7 +26,7 @@ static void any_nodes_can_lose_their_disks_before_the_first_election(void **stat
         }
 }
 
-static void empty_nodes_never_begin_anew_beside_a_node_with_entries(void **state)
+static void empty_nodes_never_begin_anew_while_a_node_has_entries(void **state)
 {
     (void)state;
     struct group *group = group_new(3, 0x7);
@@ -68,7 +68,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(any_nodes_can_lose_their_disks_before_the_first_election),
-        cmocka_unit_test(empty_nodes_never_begin_anew_beside_a_node_with_entries),
+        cmocka_unit_test(empty_nodes_never_begin_anew_while_a_node_has_entries),
         cmocka_unit_test(an_old_report_of_an_empty_node_does_not_count),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -17,7 +17,7 @@
 
 /* `outside`: the texts of the coverage, joined by "; ". */
 static void assert_coverage(const struct recorded_case *cases, const char *const *sets, const char *outside,
-                            guint doubts)
+                            guint caveats)
 {
     struct scenario *scenario = loaded_with(SCENARIO, sets);
     g_autoptr(GPtrArray) all = g_ptr_array_new(), texts = g_ptr_array_new();
@@ -33,7 +33,7 @@ static void assert_coverage(const struct recorded_case *cases, const char *const
     g_ptr_array_add(texts, NULL);
     g_autofree char *found = g_strjoinv("; ", (char **)texts->pdata);
     assert_string_equal(found, outside);
-    assert_int_equal(coverage.doubts->len, doubts);
+    assert_int_equal(coverage.caveats->len, caveats);
     coverage_clear(&coverage);
     facts_clear(&facts);
     scenario_free(scenario);
@@ -100,7 +100,7 @@ static void an_active_queue_has_no_leader(G_GNUC_UNUSED void **state)
     scenario_free(scenario);
 }
 
-static void a_difference_casts_doubt_unless_an_agreeing_case_is_nearer(G_GNUC_UNUSED void **state)
+static void a_difference_is_a_caveat_unless_an_agreeing_case_is_nearer(G_GNUC_UNUSED void **state)
 {
     static const struct recorded_case cases[] = {
         {CASE(KILL, PLAIN)}, {CASE(KILL, PLAIN "\nproducers.*.retry.timeout=2s"), DUPLICATES}, {0}};
@@ -117,7 +117,7 @@ static void an_equal_case_that_agrees_does_not_refute_a_difference(G_GNUC_UNUSED
     assert_coverage(cases, NULL, "", 1);
 }
 
-static void an_overloaded_recording_casts_doubt_on_losses_but_not_on_the_outage_of_delivery(G_GNUC_UNUSED void **state)
+static void an_overloaded_recording_is_a_caveat_for_losses_but_not_for_the_delivery_outage(G_GNUC_UNUSED void **state)
 {
     struct recorded_case cases[] = {{CASE(KILL, "\nbacklog=800\ncluster.nodes=3")}, {0}};
     struct scenario *scenario = loaded_with(SCENARIO, NULL);
@@ -130,8 +130,8 @@ static void an_overloaded_recording_casts_doubt_on_losses_but_not_on_the_outage_
     facts_init(&facts, scenario, scenario->tree, 0);
     coverage_init(&coverage);
     coverage_add(&coverage, all, &facts, 0);
-    assert_int_equal(coverage.doubts->len, 1);
-    assert_ptr_equal(g_array_index(coverage.doubts, struct recorded_caveat, 0).difference, &cases->differences[1]);
+    assert_int_equal(coverage.caveats->len, 1);
+    assert_ptr_equal(g_array_index(coverage.caveats, struct recorded_caveat, 0).difference, &cases->differences[1]);
     coverage_clear(&coverage);
     facts_clear(&facts);
     scenario_free(scenario);
@@ -147,9 +147,9 @@ int main(void)
         cmocka_unit_test(two_recorded_values_can_make_a_backlog_that_is_outside),
         cmocka_unit_test(faults_need_the_same_roles_and_order),
         cmocka_unit_test(an_active_queue_has_no_leader),
-        cmocka_unit_test(a_difference_casts_doubt_unless_an_agreeing_case_is_nearer),
+        cmocka_unit_test(a_difference_is_a_caveat_unless_an_agreeing_case_is_nearer),
         cmocka_unit_test(an_equal_case_that_agrees_does_not_refute_a_difference),
-        cmocka_unit_test(an_overloaded_recording_casts_doubt_on_losses_but_not_on_the_outage_of_delivery),
+        cmocka_unit_test(an_overloaded_recording_is_a_caveat_for_losses_but_not_for_the_delivery_outage),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -11,7 +11,7 @@ enum { READING_FILES_MAX = 4 };
 struct reading {
     const char *files[READING_FILES_MAX]; /* the first line of each is its name */
     const char *has, *lacks;              /* parts of the scenario on one line, or NULL */
-    const char *doubt;                    /* a part of something unread; NULL: nothing is unread; "": not tested */
+    const char *caveat;                   /* a part of something unread; NULL: nothing is unread; "": not tested */
     const char *problem;                  /* a part of the first problem, with its place; NULL: there is none */
     const char *set;                      /* an argument of --set, or NULL */
 };
@@ -24,7 +24,7 @@ static inline void reading_judge(const struct reading *reading, const struct imp
         g_string_append_printf(unread, "%s\n", (const char *)imported->unread->pdata[i]);
     if (reading->problem != NULL || (reading->has != NULL && strstr(scenario, reading->has) == NULL) ||
         (reading->lacks != NULL && strstr(scenario, reading->lacks) != NULL) ||
-        (reading->doubt != NULL ? strstr(unread->str, reading->doubt) == NULL : unread->len > 0) ||
+        (reading->caveat != NULL ? strstr(unread->str, reading->caveat) == NULL : unread->len > 0) ||
         strstr(imported->text, "hunter2") != NULL)
         fail_msg("%s\ngives %s\nunread: %s", reading->files[0], scenario, unread->str);
 }

@@ -16,35 +16,35 @@ static void the_sync_interval_becomes_the_fsync(G_GNUC_UNUSED void **state)
         {{STORED("sync_interval: 1k"), ONE}, .has = "fsync: {background: 1000s}"},
         {{STORED("sync_interval: 2m"), ONE}, "background", .lacks = "background: 2m}"},
         {{STORED("sync_interval: 0"), ONE}, .lacks = "fsync"},
-        {{STORED("sync_interval: $SYNC"), ONE}, .lacks = "fsync", .doubt = "from the environment"},
+        {{STORED("sync_interval: $SYNC"), ONE}, .lacks = "fsync", .caveat = "from the environment"},
         {{STORED("sync_interval: hunter2"), ONE}, .problem = "nats.conf:1: 'sync_interval' must be"},
-        {{STORED("sync: always"), STREAM(", \"persist_mode\": \"async\"")}, .lacks = "fsync", .doubt = ""},
+        {{STORED("sync: always"), STREAM(", \"persist_mode\": \"async\"")}, .lacks = "fsync", .caveat = ""},
         {{STORED("sync: always"), STREAM(", \"metadata\": {\"_nats.ver\": \"2.9.10\"}")},
          .lacks = "fsync",
-         .doubt = "does not start"},
-        {{STORED("sync: always"), "b\njetstream { store_dir: /data }", ONE}, .lacks = "fsync", .doubt = "differ"});
+         .caveat = "does not start"},
+        {{STORED("sync: always"), "b\njetstream { store_dir: /data }", ONE}, .lacks = "fsync", .caveat = "differ"});
 }
 
 static void a_later_block_replaces_an_earlier_one(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK({{STORED("sync: always") "jetstream { store_dir: /data }", ONE}, .lacks = "fsync"},
-                   {{STORED("") "jetstream { sync: always }", ONE}, "fsync: each", .doubt = "temporary directory"},
-                   {{STORED("") "jetstream: disabled", ONE}, .doubt = "JetStream is not enabled"},
-                   {{STORED("enabled: false"), ONE}, .doubt = "JetStream is not enabled"},
-                   {{STORED("max_file: 0"), ONE}, .doubt = "limit of its storage is 0"},
+                   {{STORED("") "jetstream { sync: always }", ONE}, "fsync: each", .caveat = "temporary directory"},
+                   {{STORED("") "jetstream: disabled", ONE}, .caveat = "JetStream is not enabled"},
+                   {{STORED("enabled: false"), ONE}, .caveat = "JetStream is not enabled"},
+                   {{STORED("max_file: 0"), ONE}, .caveat = "limit of its storage is 0"},
                    {{STORED("max_mem: 0"), ONE}, .has = "S: {}"},
-                   {{STORED("") "accounts { A { mappings { a: b } } }", ONE}, .doubt = "'accounts.A.mappings'"});
+                   {{STORED("") "accounts { A { mappings { a: b } } }", ONE}, .caveat = "'accounts.A.mappings'"});
 }
 
 static void variables_and_includes_have_their_scope(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK(
         {{"a\nS: 5s; S = always\njetstream { store: /d, sync: $S }", ONE}, .has = "fsync: each"},
-        {{"a\nx { S: always }\njetstream { store: /d, sync: $S }", ONE}, .doubt = "from the environment"},
+        {{"a\nx { S: always }\njetstream { store: /d, sync: $S }", ONE}, .caveat = "from the environment"},
         {{STORED("include 'etc/more'"), "conf/more\nsync: always", ONE}, .has = "fsync: each"},
         {{"b\njetstream { sync: always }", "a\ninclude b\njetstream { store: /d }", ONE}, .lacks = "fsync"},
-        {{"a\nport: 4222, S: always\ninclude b", "b\njetstream { store: /d, sync: $S }", ONE}, .doubt = "environment"},
-        {{STORED("") "include more.conf", ONE}, .doubt = "add it to the command: file 'more.conf'"},
+        {{"a\nport: 4222, S: always\ninclude b", "b\njetstream { store: /d, sync: $S }", ONE}, .caveat = "environment"},
+        {{STORED("") "include more.conf", ONE}, .caveat = "add it to the command: file 'more.conf'"},
         {{STORED("") "include nats.conf"}, .problem = "cannot include itself"},
         {{"a\n{\n  \"jetstream\": {\"store_dir\": \"/d\", \"sync\": \"always\"}\n}", ONE}, .has = "fsync: each"});
 }
@@ -56,27 +56,27 @@ static void routes_show_the_least_size_of_the_cluster(G_GNUC_UNUSED void **state
         {{ROUTED("a", "nats://u:hunter2@a:6222\nnats://b:6222"), ONE}, .has = "nodes: 2"},
         {{ROUTED("a", "$SEED"), THREE}, .has = "replicas: 3"},
         {{ROUTED("$POD", "nats://a:6222, nats://b:6222, nats://c:6222"), ONE}, .has = "nodes: 3"},
-        {{STORED(""), THREE}, .lacks = "quorum", .doubt = "too few nodes"},
+        {{STORED(""), THREE}, .lacks = "quorum", .caveat = "too few nodes"},
         {{"compose\nservices: {n: {image: 'nats:2.11', command: '-js -sd /data', volumes: ['v:/data']}}", ONE},
          .has = "S: {}"},
         {{"compose\nservices: {n: {image: 'nats:2.11', command: '-js', volumes: ['v:/data']}}", ONE},
-         .doubt = "no volume holds"});
+         .caveat = "no volume holds"});
 }
 
 /* tests/commands/deployment/import/real_readers asks the server. */
 static void a_file_that_the_server_refuses_is_unread(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK(
-        {{STORED("") "sync_interval: always", ONE}, .lacks = "fsync", .doubt = "setting 'sync_interval'"},
-        {{STORED("sync_always: true"), ONE}, .doubt = "'jetstream.sync_always'"},
-        {{STORED("sync_interval: 1.5s"), ONE}, .doubt = "put it in quotes"},
+        {{STORED("") "sync_interval: always", ONE}, .lacks = "fsync", .caveat = "setting 'sync_interval'"},
+        {{STORED("sync_always: true"), ONE}, .caveat = "'jetstream.sync_always'"},
+        {{STORED("sync_interval: 1.5s"), ONE}, .caveat = "put it in quotes"},
         {{STORED("sync_interval: '1.5s'") "listen: 127.0.0.1:4222", ONE}, .has = "background"},
-        {{STORED("") "store_dir: /data", ONE}, .doubt = "a second 'store_dir'"},
-        {{STORED("") "cluster { port: 6222 }", ONE}, .doubt = "'server_name', 'cluster.name', 'cluster.routes'"},
+        {{STORED("") "store_dir: /data", ONE}, .caveat = "a second 'store_dir'"},
+        {{STORED("") "cluster { port: 6222 }", ONE}, .caveat = "'server_name', 'cluster.name', 'cluster.routes'"},
         {{STORED("") "cluster { name: c, port: 6222, routes: [nats://b:6222] }",
           "compose\nservices: {n: {image: 'nats:2.11', command: '-c /nats.conf -n a', volumes: ['v:/data']}}", ONE},
          .has = "S: {}"},
-        {{ONE, "c\n{\"durable_name\": \"c\", \"num_replicas\": 3}"}, .doubt = "more replicas than its stream"});
+        {{ONE, "c\n{\"durable_name\": \"c\", \"num_replicas\": 3}"}, .caveat = "more replicas than its stream"});
 }
 
 static void wrong_syntax_has_its_line_and_quotes_nothing(G_GNUC_UNUSED void **state)

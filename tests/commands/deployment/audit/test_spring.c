@@ -23,9 +23,9 @@ static void producers_of_kafka_get_acks_and_retries(G_GNUC_UNUSED void **state)
         {{LINES("spring.kafka.properties[enable.idempotence]=false"), LOG}, .has = "idempotent: false"},
         {{KAFKA("producer: {acks: 1, properties: {enable.idempotence: true}}")}, .problem = "must be false"},
         {{KAFKA("producer: {acks: hunter2}")}, .problem = "application.yml:1: 'producer.acks' must be one of"},
-        {{KAFKA("acks: 1"), LOG}, .lacks = "acks", .doubt = "your code may"},
-        {{YAML("shop: {kafka: {acks: 1}}"), LOG}, .doubt = "'shop.kafka.acks'"},
-        {{KAFKA("producer: {transaction-id-prefix: tx}"), LOG}, .doubt = "not simulated"});
+        {{KAFKA("acks: 1"), LOG}, .lacks = "acks", .caveat = "your code may"},
+        {{YAML("shop: {kafka: {acks: 1}}"), LOG}, .caveat = "'shop.kafka.acks'"},
+        {{KAFKA("producer: {transaction-id-prefix: tx}"), LOG}, .caveat = "not simulated"});
 }
 
 static void listeners_of_kafka_commit_after_each_poll(G_GNUC_UNUSED void **state)
@@ -39,7 +39,7 @@ static void listeners_of_kafka_commit_after_each_poll(G_GNUC_UNUSED void **state
         {{KAFKA("consumer: {max-poll-interval: PT1M30S}"), LOG}, .has = "poll-timeout: 90s"},
         {{KAFKA("listener: {ack-mode: MANUAL_IMMEDIATE}"), LOG}, .has = "commit: manual"},
         {{KAFKA("properties: {session.timeout.ms: 3000}")}, .problem = "application.yml:1: 'properties.session"},
-        {{KAFKA("listener: {ack-mode: count-time}"), LOG}, .doubt = "commits after"},
+        {{KAFKA("listener: {ack-mode: count-time}"), LOG}, .caveat = "commits after"},
         {{KAFKA("listener: {ack-mode: manual}, consumer: {enable-auto-commit: true}")}, .problem = "Spring rejects"});
 }
 
@@ -49,13 +49,13 @@ static void clients_of_rabbitmq_have_no_confirms_unless_they_ask(G_GNUC_UNUSED v
         {{RABBIT("host: mq"), MAILS}, .has = "client: spring, confirms: false"},
         {{RABBIT("publisher-confirm-type: CORRELATED, publisher-returns: true"), MAILS},
          "confirms: true, mandatory: true",
-         .doubt = "--set producers.producer1.retry.attempts=1"},
+         .caveat = "--set producers.producer1.retry.attempts=1"},
         {{RABBIT("publisher-confirm-type: simple"), MAILS},
          "attempts: 1",
          .set = "producers.producer1.retry.attempts=1"},
         {{RABBIT("publisher-confirm-type: simple"), MAILS}, .set = "producers.producer1.retry.attempts=unlimited"},
         {{RABBIT("publisher-returns: true, template: {mandatory: false}"), MAILS}, .lacks = "mandatory"},
-        {{RABBIT("publisher-confirms: true"), MAILS}, "confirms: false", .doubt = "no effect since"},
+        {{RABBIT("publisher-confirms: true"), MAILS}, "confirms: false", .caveat = "no effect since"},
         {{RABBIT("listener: {simple: {acknowledge-mode: none}}"), MAILS}, .has = "ack: auto"},
         {{RABBIT("listener: {simple: {acknowledge-mode: none, prefetch: 1}}"), MAILS}, .has = "ack: auto, prefetch: 1"},
         {{RABBIT("listener: {simple: {acknowledge-mode: auto, prefetch: 0}}"), MAILS},
@@ -65,7 +65,7 @@ static void clients_of_rabbitmq_have_no_confirms_unless_they_ask(G_GNUC_UNUSED v
          .has = "prefetch: 5"},
         {{RABBIT("requested-heartbeat: 10"), MAILS}, .has = "heartbeat-timeout: 10s"},
         {{RABBIT("requested-heartbeat: 10m"), MAILS}, .lacks = "heartbeat-timeout"},
-        {{YAML("spring: {cloud: {stream: {bindings: {in: {destination: a}}}}}"), MAILS}, .doubt = "cloud.stream"});
+        {{YAML("spring: {cloud: {stream: {bindings: {in: {destination: a}}}}}"), MAILS}, .caveat = "cloud.stream"});
 }
 
 static void a_rejected_message_without_a_dead_letter_exchange_is_dropped(G_GNUC_UNUSED void **state)
@@ -74,29 +74,29 @@ static void a_rejected_message_without_a_dead_letter_exchange_is_dropped(G_GNUC_
     "definitions\n{" V4 "'queues': [" QUEUE("mails", "'x-dead-letter-exchange': 'x'") "], 'exchanges': [" EXCHANGE(    \
         "x", "fanout") "], 'bindings': [" bindings "]}"
 #define DROPPING RABBIT("listener: {simple: {default-requeue-rejected: false}}")
-    READINGS_CHECK(
-        {{DROPPING, MAILS}, .doubt = "is dropped if its listener throws"},
-        {{DROPPING, LETTERS("")}, .doubt = "queue 'mails'"},
-        {{DROPPING, LETTERS(BINDING("x", "", "mails"))}, .has = "dead-letter"},
-        {{RABBIT("listener: {type: direct, direct: {retry: {enabled: true}}}"), MAILS}, .doubt = "no MessageRecoverer"},
-        {{RABBIT("listener: {simple: {default-requeue-rejected: true, retry: {enabled: false}}}"), MAILS},
-         .has = "client: spring"});
+    READINGS_CHECK({{DROPPING, MAILS}, .caveat = "is dropped if its listener throws"},
+                   {{DROPPING, LETTERS("")}, .caveat = "queue 'mails'"},
+                   {{DROPPING, LETTERS(BINDING("x", "", "mails"))}, .has = "dead-letter"},
+                   {{RABBIT("listener: {type: direct, direct: {retry: {enabled: true}}}"), MAILS},
+                    .caveat = "no MessageRecoverer"},
+                   {{RABBIT("listener: {simple: {default-requeue-rejected: true, retry: {enabled: false}}}"), MAILS},
+                    .has = "client: spring"});
 }
 
 static void only_active_profiles_count(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK(
-        {{YAML(ACKS ": 1" ON("live", "all")), LOG}, "acks: 1", .doubt = "profile 'live'"},
+        {{YAML(ACKS ": 1" ON("live", "all")), LOG}, "acks: 1", .caveat = "profile 'live'"},
         {{YAML("spring.profiles.active: live\n" ACKS ": all" ON("eu | live", "1")), LOG}, .has = "acks: 1"},
         {{YAML(ACKS ": all" ON("'!live'", "0")), LOG}, .has = "acks: 0"},
         {{YAML("spring.profiles: {active: a, group: {a: [b]}}" ON("a & b", "1")), LOG}, .has = "acks: 1"},
         {{YAML("spring.profiles.active: dev" ON("live", "1") ON("dev", "all")), "application-live.yml\n", LOG},
          .has = "acks: 1"},
         {{"application-live.yml\n" ACKS ": 1", LINES(ACKS "=all"), LOG}, .has = "acks: 1"},
-        {{LINES(ACKS "=1"), YAML(ACKS ": all"), LOG}, "acks: 1", .doubt = "merged"},
-        {{LINES(ACKS "=1\n#---\nspring.profiles=old\n" ACKS "=all"), LOG}, "acks: 1", .doubt = "'old'"},
-        {{LINES("spring.profiles.active=live\n" ACKS "=all"), LOG}, .doubt = "add its file"},
-        {{LINES("spring.config.import=configserver:\n" ACKS "=all"), LOG}, .doubt = "spring.config.import"});
+        {{LINES(ACKS "=1"), YAML(ACKS ": all"), LOG}, "acks: 1", .caveat = "merged"},
+        {{LINES(ACKS "=1\n#---\nspring.profiles=old\n" ACKS "=all"), LOG}, "acks: 1", .caveat = "'old'"},
+        {{LINES("spring.profiles.active=live\n" ACKS "=all"), LOG}, .caveat = "add its file"},
+        {{LINES("spring.config.import=configserver:\n" ACKS "=all"), LOG}, .caveat = "spring.config.import"});
 }
 
 #define FAST "application-fast.yml\n" ACKS ": 0"
@@ -112,25 +112,25 @@ static void the_last_active_profile_wins_in_any_order_of_the_files(G_GNUC_UNUSED
         {{FAST, SAFE, YAML("spring.profiles: {active: fast, include: safe}"), LOG}, .has = "acks: 0"},
         {{FAST, SAFE, YAML("spring.profiles: {active: safe, group.safe: fast}"), LOG}, .has = "acks: 0"},
         {{SAFE, FAST, LINES("spring.profiles.active[0]=safe\nspring.profiles.active[1]=fast"), LOG}, .has = "acks: 0"},
-        {{FAST, "config/" FAST, LOG}, .doubt = "merged"});
+        {{FAST, "config/" FAST, LOG}, .caveat = "merged"});
 }
 
 static void settings_with_which_the_application_does_not_start_are_unread(G_GNUC_UNUSED void **state)
 {
-    READINGS_CHECK({{KAFKA("properties: {max.in.flight.requests.per.connection: 10}"), LOG}, .doubt = "write 1 to 5"},
+    READINGS_CHECK({{KAFKA("properties: {max.in.flight.requests.per.connection: 10}"), LOG}, .caveat = "write 1 to 5"},
                    {{KAFKA("properties: {max.in.flight.requests.per.connection: 10, enable.idempotence: false}"), LOG},
                     .has = "idempotent: false"},
-                   {{KAFKA("properties: {delivery.timeout.ms: 30000}"), LOG}, .doubt = "at least the sum"},
-                   {{KAFKA("properties: {linger.ms: 5ms}"), LOG}, .doubt = "without a unit"},
-                   {{FAST "\nspring.profiles.include: safe", LOG}, .doubt = "'spring.profiles.include'"});
+                   {{KAFKA("properties: {delivery.timeout.ms: 30000}"), LOG}, .caveat = "at least the sum"},
+                   {{KAFKA("properties: {linger.ms: 5ms}"), LOG}, .caveat = "without a unit"},
+                   {{FAST "\nspring.profiles.include: safe", LOG}, .caveat = "'spring.profiles.include'"});
 }
 
 static void a_placeholder_is_a_guess_unless_a_file_has_its_value(G_GNUC_UNUSED void **state)
 {
     READINGS_CHECK({{LINES("shop.safe-level=1\n" ACKS "=${shop.safeLevel:all}"), LOG}, .has = "acks: 1"},
-                   {{LINES(ACKS "=${A:${B:0}}"), LOG}, "acks: 0", .doubt = "placeholder's default"},
-                   {{LINES(ACKS "=${A}"), LOG}, .lacks = "acks", .doubt = "the environment sets it"},
-                   {{LINES("a=${a}${a}\n" ACKS "=${a}"), LOG}, .doubt = "the environment sets it"},
+                   {{LINES(ACKS "=${A:${B:0}}"), LOG}, "acks: 0", .caveat = "placeholder's default"},
+                   {{LINES(ACKS "=${A}"), LOG}, .lacks = "acks", .caveat = "the environment sets it"},
+                   {{LINES("a=${a}${a}\n" ACKS "=${a}"), LOG}, .caveat = "the environment sets it"},
                    {{YAML("version: @project.version@\n" ACKS ": 1"), LOG}, .has = "acks: 1"},
                    {{YAML("spring:\n  kafka:\n\tpassword: hunter2")}, .problem = "application.yml:3:"});
 }

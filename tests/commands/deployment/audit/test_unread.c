@@ -2,7 +2,7 @@
 #include "tests/commands/deployment/audit/audited.h"
 
 #define WITH(arguments) "{" V4 "'queues': [" QUEUE("q", arguments) "]}"
-#define BESIDE(sections) "{" V3 "'queues': [" QUEUE("q", "") "], " sections "}"
+#define QUEUE_AND(sections) "{" V3 "'queues': [" QUEUE("q", "") "], " sections "}"
 #define STREAM(more) "{'name': 'S', 'subjects': ['s'], 'num_replicas': 1, " more "}"
 #define CONSUMED(more) "[" STREAM("'retention': 'workqueue'") ", {'durable_name': 'c', " more "}]"
 #define RUNNING(more) "[{'name': 'q', 'vhost': '/', 'durable': true, 'arguments': {}, 'consumers': 3, " more "}]"
@@ -24,16 +24,17 @@ static void what_can_hide_a_loss_is_unread(G_GNUC_UNUSED void **state)
         {WITH("'x-dead-letter-exchange': 'none'"), "dead letters are dropped"},
         {"{" V4 "'queues': [{'name': 'q', 'auto_delete': true}]}", "auto_delete"},
         {"{" V4 "'queues': [" QUEUE("q", "") "," QUEUE("q", QUORUM) "]}", "declared again"},
-        {BESIDE("'exchanges': [{'name': 'e', 'durable': false}]"), "durable: false"},
-        {BESIDE("'exchanges': [{'name': 'e', 'auto_delete': true}]"), "auto_delete"},
-        {BESIDE("'exchanges': [" EXCHANGE("e", "x-consistent-hash") "]"), "type of exchange"},
-        {BESIDE("'exchanges': [{'name': 'e', 'type': 'x-delayed-message', 'arguments': {'x-delayed-type': 'topic'}}]"),
+        {QUEUE_AND("'exchanges': [{'name': 'e', 'durable': false}]"), "durable: false"},
+        {QUEUE_AND("'exchanges': [{'name': 'e', 'auto_delete': true}]"), "auto_delete"},
+        {QUEUE_AND("'exchanges': [" EXCHANGE("e", "x-consistent-hash") "]"), "type of exchange"},
+        {QUEUE_AND(
+             "'exchanges': [{'name': 'e', 'type': 'x-delayed-message', 'arguments': {'x-delayed-type': 'topic'}}]"),
          "delayed messages"},
-        {BESIDE("'exchanges': [{'name': 'e', 'arguments': {'alternate-exchange': 'none'}}]"), "alternate exchange"},
-        {BESIDE("'bindings': [" BINDING("none", "k", "q") "]"), "is left out"},
-        {BESIDE("'policies': [" POLICY("p", "(", "'max-length': 1") "]"), "is left out"},
-        {BESIDE("'policies': [" POLICY("p", "q", "'ha-mode': 'all'") "]"), "promote a mirror"},
-        {BESIDE("'parameters': [{'component': 'shovel', 'name': 's'}]"), "shovel"},
+        {QUEUE_AND("'exchanges': [{'name': 'e', 'arguments': {'alternate-exchange': 'none'}}]"), "alternate exchange"},
+        {QUEUE_AND("'bindings': [" BINDING("none", "k", "q") "]"), "is left out"},
+        {QUEUE_AND("'policies': [" POLICY("p", "(", "'max-length': 1") "]"), "is left out"},
+        {QUEUE_AND("'policies': [" POLICY("p", "q", "'ha-mode': 'all'") "]"), "promote a mirror"},
+        {QUEUE_AND("'parameters': [{'component': 'shovel', 'name': 's'}]"), "shovel"},
         {RUNNING("'message_stats': {'deliver_no_ack_details': {'rate': 2}}"), "without acknowledgements"},
         {STREAM("'retention': 'interest'"), "has no consumer"},
         {CONSUMED("'ack_policy': 'explicit', 'max_deliver': 1"), "delivery-limit"},
@@ -59,7 +60,7 @@ static void a_harmless_note_leaves_nothing_unread(G_GNUC_UNUSED void **state)
 {
     static const char *const cases[] = {
         WITH("'x-queue-leader-locator': 'balanced', 'x-owner': 'shop', 'expires': 5"),
-        BESIDE("'users': [{'name': 'u'}], 'parameters': [{'component': 'vhost-limits', 'name': 'limits'}]"),
+        QUEUE_AND("'users': [{'name': 'u'}], 'parameters': [{'component': 'vhost-limits', 'name': 'limits'}]"),
         CONSUMED("'ack_policy': 'explicit', 'max_deliver': 5, 'deliver_policy': 'all'"),
     };
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {

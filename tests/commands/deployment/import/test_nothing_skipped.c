@@ -9,7 +9,7 @@
 
 /* The last three are regular expressions for KEY, or for KEY=VALUE. */
 struct sample {
-    const char *path, *beside;
+    const char *path, *companion;
     const char
         *irrelevant;   /* with the old value: a name, a statistic, or one that is overridden or left out with a note */
     const char *usual; /* with the new value, which means the same as a missing key */
@@ -76,11 +76,12 @@ static char *contents_of(const char *path)
 static outcome_t outcome_of(const struct sample *sample, const char *text, int start, int end, const char *middle)
 {
     g_autofree char *changed = g_strdup_printf("%.*s%s%s", start, text, middle, text + end);
-    g_autofree char *beside = sample->beside != NULL ? contents_of(sample->beside) : g_strdup("");
-    struct import_file files[] = {{sample->path, changed, strlen(changed)}, {sample->beside, beside, strlen(beside)}};
+    g_autofree char *companion = sample->companion != NULL ? contents_of(sample->companion) : g_strdup("");
+    struct import_file files[] = {{sample->path, changed, strlen(changed)},
+                                  {sample->companion, companion, strlen(companion)}};
     g_autoptr(GPtrArray) problems = NULL;
     struct imported *imported =
-        import_convert(&(struct import_request){files, .file_count = sample->beside ? 2 : 1}, &problems);
+        import_convert(&(struct import_request){files, .file_count = sample->companion ? 2 : 1}, &problems);
     if (imported == NULL)
         return (outcome_t){NULL, g_strdup(((const struct scenario_problem *)problems->pdata[0])->message)};
     g_auto(audited_t) audited = {imported, scenario_load_tree("sample", imported->tree, NULL, &problems)};
@@ -210,7 +211,7 @@ static void a_topic_without_a_time_limit_keeps_its_records(G_GNUC_UNUSED void **
     READINGS_CHECK({{TOPICS("retention.ms=-1")}, .has = "retention: {time: unlimited}"},
                    {{TOPICS("retention.ms=9223372036854775807")}, .has = "retention: {time: unlimited}"},
                    {{TOPICS(""), "node\nlog.dirs=/d\nlog.retention.hours=-1"}, .has = "retention: {time: unlimited}"},
-                   {{TOPICS("cleanup.policy=compact")}, "retention: {time: unlimited}", .doubt = "compaction"});
+                   {{TOPICS("cleanup.policy=compact")}, "retention: {time: unlimited}", .caveat = "compaction"});
 }
 
 static void an_unknown_block_is_unread_under_one_name(G_GNUC_UNUSED void **state)
@@ -218,11 +219,11 @@ static void an_unknown_block_is_unread_under_one_name(G_GNUC_UNUSED void **state
     READINGS_CHECK(
         {{"values\nimage: {repository: confluentinc/cp-kafka, tag: 7.5.0}\n"
           "environment: [{name: KAFKA_LOG_RETENTION_HOURS, value: '1'}, {name: KAFKA_SSL_KEY, value: hunter2}]"},
-         .doubt = "not read: value 'environment'\n"},
+         .caveat = "not read: value 'environment'\n"},
         {{"values\nclustering: {forceBoot: true}\nresources: {limits: {cpu: 1}}\nsidecars: []"},
-         .doubt = "not read: value 'clustering.forceBoot'\n"},
+         .caveat = "not read: value 'clustering.forceBoot'\n"},
         {{"compose\nservices: {n: {image: cloudamqp/lavinmq, command: --bind a --no-sync}}"},
-         .doubt = "not read: option 'no-sync'\n"});
+         .caveat = "not read: option 'no-sync'\n"});
 }
 
 int main(void)

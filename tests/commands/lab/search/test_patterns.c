@@ -55,7 +55,7 @@ static bool cuts_off_rivals_in_turn(const struct scenario *scenario)
     return queue->unclean && hit == queue->replicas && (uint32_t)__builtin_popcountll(hit) < scenario->node_count;
 }
 
-static void unclean_replicas_beside_a_voter_are_cut_off_in_turn(void **state)
+static void unclean_replicas_with_a_voter_are_cut_off_in_turn(void **state)
 {
     assert_in_range(scenarios_with(*state, cuts_off_rivals_in_turn), SEEDS / 100, SEEDS / 10);
 }
@@ -122,7 +122,7 @@ static void some_checks_spend_many_states_on_broken_connections_alone(void **sta
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(unclean_replicas_beside_a_voter_are_cut_off_in_turn),
+        cmocka_unit_test(unclean_replicas_with_a_voter_are_cut_off_in_turn),
         cmocka_unit_test(links_fail_more_than_ten_times_a_second),
         cmocka_unit_test(connections_fail_at_several_changes_of_the_in_sync_set),
         cmocka_unit_test(full_active_replicas_meet_the_weaker_confirm_rules),

@@ -138,11 +138,11 @@ static void only_a_complete_run_with_all_faults_counts_for_a_bound(G_GNUC_UNUSED
     const guint64 events[] = {0, 1000, G_MAXUINT64}; /* before the fault, after it, and to the end */
     for (size_t i = 0; i < G_N_ELEMENTS(events); i++)
         g_ptr_array_add(experiment->results, run_one_bounded(experiment->shape, 1, events[i]));
-    struct struck struck = injected_of(experiment);
-    assert_int_equal(struck.runs, 3);
-    assert_int_equal(struck.any, 2);
-    assert_int_equal(struck.counted, 1);
-    injected_clear(&struck);
+    struct injected_faults injected = injected_of(experiment);
+    assert_int_equal(injected.runs, 3);
+    assert_int_equal(injected.any, 2);
+    assert_int_equal(injected.counted, 1);
+    injected_clear(&injected);
     experiment_free(experiment);
     scenario_free(scenario);
 }

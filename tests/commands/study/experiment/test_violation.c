@@ -80,7 +80,7 @@ static void second_queue_promises_durability(struct world_shape *shape)
     "duration: 3s\nqueues: {cache: {durable: false}, orders: {fsync: never}}\n"                                        \
     "faults: [{at: 1s, kill: n1, restart: 100ms}, {at: 2s, power-off: n1, restart: 100ms}]\n"
 
-static void a_violation_tells_its_own_story_beside_an_earlier_permitted_loss(void **state)
+static void a_violation_tells_its_own_story_despite_an_earlier_permitted_loss(void **state)
 {
     (void)state;
     g_autofree char *report =
@@ -171,7 +171,7 @@ static void a_check_prints_a_failed_check_and_its_actions_although_the_replay_di
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_violation_tells_its_own_story_beside_an_earlier_permitted_loss),
+        cmocka_unit_test(a_violation_tells_its_own_story_despite_an_earlier_permitted_loss),
         cmocka_unit_test(the_story_of_a_message_in_two_queues_is_that_of_the_promised_one),
         cmocka_unit_test(a_torn_end_is_told_before_its_consequences),
         cmocka_unit_test(a_check_prints_a_failed_check_and_its_actions_although_the_replay_differs),

@@ -60,7 +60,7 @@ class Case:
     faults: list[Fault]
 
 
-class Dice:
+class Rng:
     """Uses only random(), whose sequence is the same in every version of Python."""
 
     def __init__(self, seed: int) -> None:
@@ -98,78 +98,78 @@ def node_names(count: int) -> list[str]:
     return [f"n{number}" for number in range(1, count + 1)]
 
 
-def fault_draw(dice: Dice, case: Case, at_s: int) -> Fault:
+def fault_draw(rng: Rng, case: Case, at_s: int) -> Fault:
     rest = node_names(case.cluster["nodes"])
-    action = dice.pick([action for action in ACTIONS if action != "alarm" or case.broker.name == "rabbitmq"])
+    action = rng.pick([action for action in ACTIONS if action != "alarm" or case.broker.name == "rabbitmq"])
     controllers = [f"c{number + 1}" for number in range(case.cluster.get("controllers", 0))]
-    first = dice.pick(rest + ["n1"])  # n1 leads the queue at first
+    first = rng.pick(rest + ["n1"])  # n1 leads the queue at first
     rest.remove(first)
-    second = dice.pick(rest)
-    hit = sorted([first, second]) if len(rest) > 1 and dice.one_in(4) else [first]
-    fault = Fault(action, hit if len(hit) > 1 else first, at_s, dice.pick((1, 2, 3, 5) if action in RESTARTING else (2, 3, 5, 8, 12)))
+    second = rng.pick(rest)
+    hit = sorted([first, second]) if len(rest) > 1 and rng.one_in(4) else [first]
+    fault = Fault(action, hit if len(hit) > 1 else first, at_s, rng.pick((1, 2, 3, 5) if action in RESTARTING else (2, 3, 5, 8, 12)))
     if action == "partition":
         fault.target = [hit, [node for node in rest if node not in hit] + controllers]
     elif action == "cut":
         fault.target = f"{first} <-> {second}"
     elif action == "rolling-restart":
         fault.target = node_names(case.cluster["nodes"]) if controllers else "all"
-        fault.keys = {"how": dice.pick(("stop", "kill")), "gap": "1s"}
+        fault.keys = {"how": rng.pick(("stop", "kill")), "gap": "1s"}
     elif action == "disconnect":
-        fault.target, fault.length_s = dice.pick(("consumer c", "producer p")), 0
+        fault.target, fault.length_s = rng.pick(("consumer c", "producer p")), 0
     elif action in ("stall", "kill consumer"):
         fault.action, fault.target = action.split()[0], "consumer c 1" if case.broker.name == "kafka" else "consumer c"
-    if case.broker.name == "kafka" and action in RESTARTING and dice.one_in(3):
+    if case.broker.name == "kafka" and action in RESTARTING and rng.one_in(3):
         fault.length_s += 10  # longer than its session
     return fault
 
 
-def faults_draw(dice: Dice, case: Case) -> None:
-    count = dice.pick((1, 1, 2, 2, 3))
+def faults_draw(rng: Rng, case: Case) -> None:
+    count = rng.pick((1, 1, 2, 2, 3))
     while not case.faults or duration_s(case) > case.broker.duration_max_s:
-        case.faults = [fault_draw(dice, case, case.broker.warm_up_s + dice.pick((1, 2, 3)))]
+        case.faults = [fault_draw(rng, case, case.broker.warm_up_s + rng.pick((1, 2, 3)))]
         while len(case.faults) < count:
             last = case.faults[-1]
-            overlaps = last.length_s > 1 and dice.one_in(2)
-            at_s = last.at_s + dice.pick(range(1, last.length_s)) if overlaps else end_s(case, last) + dice.pick((0, 1, 2))
-            case.faults.append(fault_draw(dice, case, at_s))
+            overlaps = last.length_s > 1 and rng.one_in(2)
+            at_s = last.at_s + rng.pick(range(1, last.length_s)) if overlaps else end_s(case, last) + rng.pick((0, 1, 2))
+            case.faults.append(fault_draw(rng, case, at_s))
 
 
-def clients_draw(dice: Dice, case: Case) -> None:
-    every_ms = dice.pick((10, 20, 50, 100))
-    case.producer |= {"rate": f"{1000 // every_ms}/s"} if every_ms < 50 and dice.one_in(2) else {"every": f"{every_ms}ms"}
-    case.producer["retry"] = {"timeout": dice.pick(("never", "never", "3s", "5s")),
-                              "backoff": dice.pick(("200ms..200ms", "500ms..500ms", "1s..1s", "100ms..5s"))}
-    count = dice.pick((1, 1, 1, 2))
-    slow_ms = every_ms * count * dice.pick((8, 12, 15)) // 10  # nearly as slow as the producer, or slower
-    case.consumer |= {"prefetch": dice.pick((1, 10, 50, 100)), "service": f"{slow_ms if dice.one_in(3) else dice.pick((0, 1, 3))}ms"}
+def clients_draw(rng: Rng, case: Case) -> None:
+    every_ms = rng.pick((10, 20, 50, 100))
+    case.producer |= {"rate": f"{1000 // every_ms}/s"} if every_ms < 50 and rng.one_in(2) else {"every": f"{every_ms}ms"}
+    case.producer["retry"] = {"timeout": rng.pick(("never", "never", "3s", "5s")),
+                              "backoff": rng.pick(("200ms..200ms", "500ms..500ms", "1s..1s", "100ms..5s"))}
+    count = rng.pick((1, 1, 1, 2))
+    slow_ms = every_ms * count * rng.pick((8, 12, 15)) // 10  # nearly as slow as the producer, or slower
+    case.consumer |= {"prefetch": rng.pick((1, 10, 50, 100)), "service": f"{slow_ms if rng.one_in(3) else rng.pick((0, 1, 3))}ms"}
     if count > 1:
         case.consumer["count"] = count
     for client in case.producer, case.consumer:
         if case.queue["replication"] != "active":
-            client["connect"] = dice.pick(node_names(case.cluster["nodes"]))
+            client["connect"] = rng.pick(node_names(case.cluster["nodes"]))
     if case.queue["replication"] == "active":
-        case.queue["confirm-after"] = dice.pick(("one", "majority", "all"))
+        case.queue["confirm-after"] = rng.pick(("one", "majority", "all"))
         case.consumer["dedupe"] = {"window": 10000}
-    if dice.one_in(3):
-        case.cluster["client-detector"] = {"timeout": dice.pick(("3s", "5s"))}
+    if rng.one_in(3):
+        case.cluster["client-detector"] = {"timeout": rng.pick(("3s", "5s"))}
 
 
-def kafka_draw(dice: Dice, case: Case) -> None:
-    case.cluster = {"nodes": dice.pick((3, 3, 3, 4))} | ({} if dice.one_in(3) else {"controllers": 1})
-    case.queue["partitions"] = dice.pick((1, 1, 2, 3))
+def kafka_draw(rng: Rng, case: Case) -> None:
+    case.cluster = {"nodes": rng.pick((3, 3, 3, 4))} | ({} if rng.one_in(3) else {"controllers": 1})
+    case.queue["partitions"] = rng.pick((1, 1, 2, 3))
     if case.queue["replication"] == "passive":
-        case.queue |= {"replicas": dice.pick((2, 3, 3)), "min-in-sync": dice.pick((1, 2, 2)), "lag-timeout": dice.pick(("6s", "30s"))}
-        if dice.one_in(5):
+        case.queue |= {"replicas": rng.pick((2, 3, 3)), "min-in-sync": rng.pick((1, 2, 2)), "lag-timeout": rng.pick(("6s", "30s"))}
+        if rng.one_in(5):
             case.queue["election"] = {"kind": "unclean"}
-    acks = dice.pick((0, 1, 1, "all", "all", "all"))
-    case.producer |= {"every": f"{dice.pick((20, 50))}ms", "keys": case.queue["partitions"], "acks": acks,
-                      "idempotent": acks == "all" and case.queue["replication"] == "passive" and dice.one_in(2)}
+    acks = rng.pick((0, 1, 1, "all", "all", "all"))
+    case.producer |= {"every": f"{rng.pick((20, 50))}ms", "keys": case.queue["partitions"], "acks": acks,
+                      "idempotent": acks == "all" and case.queue["replication"] == "passive" and rng.one_in(2)}
     if acks != 0:
-        case.producer["retry"] = {"timeout": dice.pick(("12s", "60s", "60s"))}
-    if dice.one_in(5):
+        case.producer["retry"] = {"timeout": rng.pick(("12s", "60s", "60s"))}
+    if rng.one_in(5):
         case.producer["deadline"] = "5s"
-    case.consumer |= {"count": dice.pick((1, 1, 2)), "service": f"{dice.pick((1, 3))}ms", "commit": dice.pick(("auto", "auto", "manual")),
-                      "session-timeout": dice.pick(("8s", "12s", "45s"))}
+    case.consumer |= {"count": rng.pick((1, 1, 2)), "service": f"{rng.pick((1, 3))}ms", "commit": rng.pick(("auto", "auto", "manual")),
+                      "session-timeout": rng.pick(("8s", "12s", "45s"))}
 
 
 RULES = ({"ttl": "2s"}, {"ttl": "2s", "dead-letter": {"queue": "parked"}}, {"max-length": 20}, {"max-length": 20, "overflow": "reject"},
@@ -183,16 +183,16 @@ def without(tree: Tree, *keys: str) -> Tree:
 
 def draw(seed: int, number: int, installation: Optional[str] = None) -> Case:
     """The same arguments give the same case. `crashq live` may refuse it, and its faults may have no effect."""
-    dice = Dice(seed << 32 | number)
+    rng = Rng(seed << 32 | number)
     named = [broker for broker in BROKERS if broker.installation == installation]
-    broker = dice.pick(named or [broker for broker in BROKERS for _ in range(broker.weight)])
+    broker = rng.pick(named or [broker for broker in BROKERS for _ in range(broker.weight)])
     library = {"queue": "q", "client": {"rabbitmq": "librabbitmq", "kafka": "librdkafka"}.get(broker.name, "none")}
-    case = Case(f"drawn-{seed}-{number}", broker, {"nodes": dice.pick((2, 3, 3, 3, 3, 4, 5, 5))},
-                {"replication": dice.pick(broker.replications)}, dict(library), dict(library), [])
-    (kafka_draw if broker.name == "kafka" else clients_draw)(dice, case)
-    if broker.name == "rabbitmq" and dice.one_in(4):
-        case.queue |= dice.pick(RULES if case.queue["replication"] == "quorum" else RULES[:-1])
-    faults_draw(dice, case)
+    case = Case(f"drawn-{seed}-{number}", broker, {"nodes": rng.pick((2, 3, 3, 3, 3, 4, 5, 5))},
+                {"replication": rng.pick(broker.replications)}, dict(library), dict(library), [])
+    (kafka_draw if broker.name == "kafka" else clients_draw)(rng, case)
+    if broker.name == "rabbitmq" and rng.one_in(4):
+        case.queue |= rng.pick(RULES if case.queue["replication"] == "quorum" else RULES[:-1])
+    faults_draw(rng, case)
     return case
 
 

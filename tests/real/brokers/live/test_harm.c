@@ -110,7 +110,7 @@ static void a_fault_between_messages_does_not_test_the_longest_outage(G_GNUC_UNU
     concludes("expect={max-outage: 1s}", LINES("UNSURE: no message was due during a fault"));
 }
 
-static void a_fault_that_never_struck_tests_nothing(G_GNUC_UNUSED void **state)
+static void a_fault_that_never_occurred_tests_nothing(G_GNUC_UNUSED void **state)
 {
     published(500, 501, 1);
     consumed(502, 1);
@@ -133,7 +133,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_loss_leads_duplicates_and_outages, begin, end),
         cmocka_unit_test_setup_teardown(a_fault_between_messages_does_not_test_the_longest_outage, begin, end),
-        cmocka_unit_test_setup_teardown(a_fault_that_never_struck_tests_nothing, begin, end),
+        cmocka_unit_test_setup_teardown(a_fault_that_never_occurred_tests_nothing, begin, end),
         cmocka_unit_test_setup_teardown(a_message_that_may_have_reached_its_delivery_limit_is_not_called_held, begin,
                                         end),
     };

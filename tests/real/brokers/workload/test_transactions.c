@@ -164,7 +164,7 @@ static void a_correct_broker_passes_although_requests_and_answers_are_lost(G_GNU
         struct mock mock = {0};
         g_autofree struct workload_history *history = mock_run(&mock, seed, DURATION_NS);
         assert_string_equal(history->finding.seen, "");
-        assert_string_equal(history->doubt, "");
+        assert_string_equal(history->inconclusive, "");
         assert_true(mock.is_rewound);
         unanswered[0] += mock.unanswered[0];
         unanswered[1] += mock.unanswered[1];
@@ -212,7 +212,7 @@ static void a_full_history_gives_no_verdict(G_GNUC_UNUSED void **state)
 {
     g_autofree struct workload_history *history = mock_run(&(struct mock){0}, 1, 36000 * NS_PER_S);
     assert_int_equal(history->count, WORKLOAD_RECORDS_MAX);
-    assert_non_null(strstr(history->doubt, "its history is full"));
+    assert_non_null(strstr(history->inconclusive, "its history is full"));
     assert_string_equal(history->finding.seen, "");
 }
 

@@ -41,7 +41,7 @@ static void a_correct_broker_passes_although_requests_are_lost_or_late(G_GNUC_UN
         struct mock mock = {0};
         g_autofree struct workload_history *history = mock_run(&mock, &plan);
         assert_string_equal(history->finding.expected, "");
-        assert_string_equal(history->doubt, "");
+        assert_string_equal(history->inconclusive, "");
         for (uint32_t i = 0; i < history->count; i++)
             verbs |= 1U << history->records[i].operation.kind;
         unanswered += mock.unanswered;

@@ -417,14 +417,14 @@ static void only_the_errors_of_the_program_itself_fail_it(void **state)
                   {404, DECLARE, SYMPTOMS}};
     for (size_t i = 0; i < 2 * G_N_ELEMENTS(errors); i++) {
         struct play *play = play_new(THREE);
-        bool struck = i % 2 == 0, blames = errors[i / 2].symptom != SYMPTOMS;
+        bool injected = i % 2 == 0, blames = errors[i / 2].symptom != SYMPTOMS;
         uint32_t wire = log_in(play, 0);
         publish(play, wire, 0, "a", CONFIRMED);
         pass_ms(play, 5000);
-        wire = struck ? fail_over(play, wire, "kill: n1", 1) : wire;
+        wire = injected ? fail_over(play, wire, "kill: n1", 1) : wire;
         stage_sign(play->stage, SIGN_ERROR, wire, 0,
                    (struct frame){.channel = 1, .count = errors[i / 2].code, .tag = errors[i / 2].method});
-        assert_int_equal(play_end(play, GUEST_EXITED), struck && blames ? EXIT_VIOLATED : EXIT_HELD);
+        assert_int_equal(play_end(play, GUEST_EXITED), injected && blames ? EXIT_VIOLATED : EXIT_HELD);
         assert_true(!blames || symptoms(play, errors[i / 2].symptom) == 1);
         play_free(play);
     }

@@ -34,27 +34,27 @@ def system(**changes: Any) -> str:
     return json.dumps({**SYSTEM, **changes})
 
 
-def film_of(ask: Ask, text: str) -> Any:
+def replay_of(ask: Ask, text: str) -> Any:
     return json.loads(ask("run", text)["picture"]["film"])
 
 
-def values_at(film: Any, time: float) -> dict[str, list[int]]:
-    sample = sum(at <= time for at in film["flow"]["times"]) - 1
-    return {station["name"]: station["values"][2 * sample:2 * sample + 2] for station in film["flow"]["stations"]}
+def values_at(replay: Any, time: float) -> dict[str, list[int]]:
+    sample = sum(at <= time for at in replay["flow"]["times"]) - 1
+    return {station["name"]: station["values"][2 * sample:2 * sample + 2] for station in replay["flow"]["stations"]}
 
 
-def ways(film: Any) -> dict[str, list[str]]:
-    stations = film["flow"]["stations"]
+def ways(replay: Any) -> dict[str, list[str]]:
+    stations = replay["flow"]["stations"]
     return {station["name"]: [stations[index]["name"] for index in station["next"]] for station in stations}
 
 
 def test_a_pipeline_across_zones_has_every_stage_and_every_client(ask: Ask) -> None:
-    film = film_of(ask, (TOP / "tests/browser/cases/zones-pipeline.yaml").read_text())
+    replay = replay_of(ask, (TOP / "tests/browser/cases/zones-pipeline.yaml").read_text())
     order = ["api", "orders", "checkout", "payments", "billing", "emails", "mailer"]
-    assert ways(film) == {name: order[index + 1:index + 2] for index, name in enumerate(order)}
-    assert [box["group"] for box in film["clients"]] == 3 * ["api"] + 3 * ["checkout"] + 2 * ["billing"] + 2 * ["mailer"]
-    assert sorted(sum(film["zones"].values(), [])) == [0, 1, 2, *(box["actor"] for box in film["clients"])]
-    during, end = values_at(film, 19), values_at(film, 1000)
+    assert ways(replay) == {name: order[index + 1:index + 2] for index, name in enumerate(order)}
+    assert [box["group"] for box in replay["clients"]] == 3 * ["api"] + 3 * ["checkout"] + 2 * ["billing"] + 2 * ["mailer"]
+    assert sorted(sum(replay["zones"].values(), [])) == [0, 1, 2, *(box["actor"] for box in replay["clients"])]
+    during, end = values_at(replay, 19), values_at(replay, 1000)
     assert during["api"][1] > 50  # the producers wait for a leader
     assert (end["api"][1], end["orders"], end["emails"]) == (0, [0, 0], [0, 0])
 
@@ -65,37 +65,37 @@ def test_a_pipeline_across_zones_has_every_stage_and_every_client(ask: Ask) -> N
     ({f"c{number}": {"queue": "q", "count": 2} for number in range(13)}, [(None, 26)]),
 ], ids=["processes", "groups", "all consumers"])
 def test_every_client_is_in_a_box(ask: Ask, consumers: Any, boxes: Any) -> None:
-    film = film_of(ask, system(consumers=consumers))
-    assert [(box["group"], box["count"]) for box in film["clients"] if box["consumes"]] == boxes
-    assert ways(film)["q"] == list(consumers)
+    replay = replay_of(ask, system(consumers=consumers))
+    assert [(box["group"], box["count"]) for box in replay["clients"] if box["consumes"]] == boxes
+    assert ways(replay)["q"] == list(consumers)
 
 
 def test_a_producer_of_several_partitions_is_one_process(ask: Ask) -> None:
     queues = {"q": {"kind": "log", "partitions": 3, "replication": "passive"}}
-    box = film_of(ask, system(cluster={"nodes": 3}, queues=queues))["clients"][0]
+    box = replay_of(ask, system(cluster={"nodes": 3}, queues=queues))["clients"][0]
     assert (box["name"], box["count"], len(box["actors"])) == ("p.1", 1, 3)
 
 
 def test_a_box_is_connected_while_any_of_its_clients_is(ask: Ask) -> None:
     faults = [{"at": "500ms", "kill": "consumer c.1"}, {"at": "1500ms", "kill": "consumer c"}]
-    film = film_of(ask, system(consumers={"c": {"queue": "q", "count": 5}}, faults=faults))
-    box = film["clients"][1]["actor"]
-    assert [(round(at, 1), value) for at, kind, subject, _, value in film["changes"] if (kind, subject) == ("link", box)][:2] == [(0, 1), (1.5, 0)]
+    replay = replay_of(ask, system(consumers={"c": {"queue": "q", "count": 5}}, faults=faults))
+    box = replay["clients"][1]["actor"]
+    assert [(round(at, 1), value) for at, kind, subject, _, value in replay["changes"] if (kind, subject) == ("link", box)][:2] == [(0, 1), (1.5, 0)]
 
 
 def test_a_paused_dependency_holds_the_work_of_a_queue(ask: Ask) -> None:
-    film = film_of(ask, system(consumers={"c": {"queue": "q", "count": 3, "prefetch": 1, "calls": "db"}}, dependencies={"db": {"service": "1ms"}},
+    replay = replay_of(ask, system(consumers={"c": {"queue": "q", "count": 3, "prefetch": 1, "calls": "db"}}, dependencies={"db": {"service": "1ms"}},
                                faults=[{"at": "0s", "pause": "dependency db", "for": "1500ms"}]))
-    assert values_at(film, 1.4) == {"p": [10, 0], "q": [7, 3], "c": [0, 0], "db": [3, 0]}
-    assert values_at(film, 1000) == {"p": [10, 0], "q": [0, 0], "c": [10, 0], "db": [0, 0]}
-    assert (ways(film)["c"], [fault["actor"] for fault in film["faults"]]) == (["db"], film["flow"]["stations"][-1]["actors"][:1])
+    assert values_at(replay, 1.4) == {"p": [10, 0], "q": [7, 3], "c": [0, 0], "db": [3, 0]}
+    assert values_at(replay, 1000) == {"p": [10, 0], "q": [0, 0], "c": [10, 0], "db": [0, 0]}
+    assert (ways(replay)["c"], [fault["actor"] for fault in replay["faults"]]) == (["db"], replay["flow"]["stations"][-1]["actors"][:1])
 
 
 def test_failed_jobs_flow_to_their_dead_letter_queue(ask: Ask) -> None:
-    film = film_of(ask, system(queues={"q": {"dead-letter": {"queue": "dead"}}, "dead": {}},
+    replay = replay_of(ask, system(queues={"q": {"dead-letter": {"queue": "dead"}}, "dead": {}},
                                consumers={"c": {"queue": "q", "reject": {"poison-every": 5, "requeue": "false"}}}))
-    end = values_at(film, 1000)
-    assert (ways(film)["q"], end["c"], end["dead"]) == (["dead", "c"], [8, 2], [2, 0])
+    end = values_at(replay, 1000)
+    assert (ways(replay)["q"], end["c"], end["dead"]) == (["dead", "c"], [8, 2], [2, 0])
 
 
 def test_the_page_is_told_what_it_leaves_out(ask: Ask) -> None:
