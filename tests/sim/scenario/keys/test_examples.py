@@ -1,4 +1,4 @@
-"""Each worked example gives the numbers that were calculated by hand, and gives other numbers without its key."""
+"""Each worked example gives the numbers that were calculated without crashq, and gives other numbers without its key."""
 import csv
 import os
 import statistics
