@@ -454,7 +454,9 @@ const struct key keys[] = {
              "lost with a disk (default: true if passive, false if active)",
      .range = "12*-|true|false", AS_RUN},
     {IN_QUEUE, "min-in-sync", KEY_COUNT, FIELD(scenario_queue, min_in_sync), .min = 1, .with = "passive",
-     .fallback = "1", .line = "passive: with fewer replicas in sync (counting the leader), publishes are rejected",
+     .fallback = "1",
+     .line = "passive: with fewer replicas in sync (counting the leader), publishes are rejected; in a log, only "
+             "those with acks: all",
      .range = "3*-|<2..3>", AS_RUN},
     {IN_QUEUE, "deliver-after", KEY_WORD, FIELD(scenario_queue, delivers_committed), .words = "primary|all",
      .with = "passive", .fallback = "primary", .range = "5*-|all", .tier = TIER_PROFILED,
