@@ -85,7 +85,8 @@ static void list_faults(struct report *report)
     entry_add(table, "dependency D", "for kill, pause and slow-cpu: a service that jobs call");
     entry_add(table, "program, node of program",
               "in 'crashq serve': the real clients, and a node that they use; also: nodes of program");
-    entry_add(table, "role R [I]", "for kill, stop and pause: one command of that program, or its copy number I");
+    entry_add(table, "role R [I]",
+              "for kill, stop, pause and disconnect: one command of that program, or its copy number I");
 }
 
 static void list_distributions(struct report *report)
