@@ -1,5 +1,6 @@
 # The body of docs/reference/keys.md, from the output of `crashq list keys --all`: a table of the basic keys, then a table of the others
-# for each place. With -v title=TEXT, the input is one list of values instead, and gives one table under this title.
+# for each place. A key with the same row as in an earlier table only gets a reference to that table.
+# With -v title=TEXT, the input is one list of values instead, and gives one table under this title.
 function escaped(text) {
   gsub(/[*|<[]/, "\\\\&", text)
   return text
@@ -14,6 +15,13 @@ function heading(place) {
   if (place == "a binding") return "An entry of `bindings`"
   if (place == "a fault") return "An entry of `faults`"
   return sub(/^a fault's /, "", place) ? "`" place "` in a fault" : "`" place "`"
+}
+
+function anchor(place, text) {
+  text = tolower(heading(place))
+  gsub(/[`.]/, "", text)
+  gsub(/ /, "-", text)
+  return text
 }
 
 function path(place) {
@@ -49,15 +57,25 @@ title != "" {
     fallback = default_cell(substr(meaning, RSTART + 9, RLENGTH - 10))
     meaning = substr(meaning, 1, RSTART - 1)
   }
+  row = sprintf("| `%s` | %s | %s | %s |\n", $1, type, fallback, escaped(meaning))
 }
 
 $2 == "basic" {
+  first_place[row] = place
   basics = basics sprintf("| `%s%s` | %s | %s | %s |\n", path(place), $1, type, fallback, escaped(meaning))
   rows[place, $2] = rows[place, $2] (rows[place, $2] == "" ? " `" : ", `") $1 "`"
   next
 }
 
-{ rows[place, $2] = rows[place, $2] sprintf("| `%s` | %s | %s | %s |\n", $1, type, fallback, escaped(meaning)) }
+row in first_place {
+  shared[place, first_place[row]] = shared[place, first_place[row]] ", `" $1 "`"
+  next
+}
+
+{
+  first_place[row] = place
+  rows[place, $2] = rows[place, $2] row
+}
 
 END {
   if (places) printf "\n## Basic keys\n\n%s", header basics
@@ -65,6 +83,8 @@ END {
     place = order[i]
     printf "\n## %s\n", heading(place)
     if ((place, "basic") in rows) printf "\n[Basic](#basic-keys):%s.\n", rows[place, "basic"]
+    for (j = 1; j < i; j++)
+      if ((place, order[j]) in shared) printf "\nAs in [%s](#%s): %s.\n", heading(order[j]), anchor(order[j]), substr(shared[place, order[j]], 3)
     if ((place, "advanced") in rows) printf "\n%s", header rows[place, "advanced"]
     if ((place, "profiles") in rows) printf "\nSet by profiles:\n\n%s", header rows[place, "profiles"]
   }
