@@ -7,8 +7,8 @@ producer and consumer of that `client:` in the place of the application.
 
 Usage: libraries.py CRASHQ JOB [LIBRARY|FAILURE...]
 
-  compare  predicts all cases. Fails if one differs from the store, or if the table in the manual is out of date
-  table    the same, but renews the table
+  compare  predicts all cases. Fails if one differs from the store
+  table    the same, and prints each measured outcome, with its prediction in brackets
   measure  runs the libraries, and renews the store
   verify   runs the libraries with one seed. Fails if an outcome differs from its prediction
 """
@@ -24,7 +24,6 @@ from typing import Any, NamedTuple
 
 HERE = Path(__file__).resolve().parent
 STORE = HERE / "measured.csv"
-PAGE = HERE / "README.md"
 EVERY_MS = 500
 ROLES = {"producer": "out", "consumer": "in"}
 
@@ -200,23 +199,13 @@ def cell(measured: list[Outcome], predicted: list[Outcome]) -> str:
     return f"**{text}**" if differences(measured, predicted) else text
 
 
-def table_of(measured: dict[Case, Outcomes], predicted: dict[Case, Outcomes]) -> str:
-    rows = [["failure", "role", *(f"`{name}`" for name in LIBRARIES)], ["---"] * (2 + len(LIBRARIES))]
-    for failure in FAILURES:
+def table_of(measured: dict[Case, Outcomes], predicted: dict[Case, Outcomes], libraries: list[str], failures: list[str]) -> str:
+    rows = [["failure", "role", *(f"`{name}`" for name in libraries)], ["---"] * (2 + len(libraries))]
+    for failure in failures:
         for role in ROLES:
-            cells = [cell(measured[name, failure][role], predicted[name, failure][role]) for name in LIBRARIES]
+            cells = [cell(measured[name, failure][role], predicted[name, failure][role]) for name in libraries]
             rows.append([failure, role, *cells])
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
-
-
-def table_problems(table: str, renews: bool) -> list[str]:
-    page = PAGE.read_text()
-    renewed, count = re.subn(r"^\| failure \| role .*\n(\|.*\n)*", lambda _: table, page, flags=re.MULTILINE)
-    if renews:
-        PAGE.write_text(renewed)
-    if count == 1 and (renews or renewed == page):
-        return []
-    return ["the table in tests/real/programs/clients/README.md is out of date: tests/real/programs/check_libraries BUILD_DIR --update"]
 
 
 def case_problems(case: Case, measured: Outcomes, predicted: Outcomes) -> list[str]:
@@ -244,8 +233,8 @@ def main(crashq: str, job: str, *words: str) -> int:
         return 0
     predicted = {case: predict(crashq, case) for case in cases}
     problems = [problem for case in cases for problem in case_problems(case, measured[case], predicted[case])]
-    if job != "verify" and not words:
-        problems += table_problems(table_of(measured, predicted), job == "table")
+    if job == "table":
+        print(table_of(measured, predicted, libraries, failures), end="")
     for problem in problems:
         print(problem)
     return 1 if problems else 0
