@@ -33,7 +33,7 @@ def test_only_a_result_of_test_takes_a_command(crashq: Crashq) -> None:
     scenario = crashq.write("shop.yaml", {**SCENARIO, "faults": [{"at": "3s", "disconnect": "program"}]})
     crashq("serve", "--virtual-time", scenario, "--set", "duration=30s", "--out", "served", *worker("forgets"), status=1)
     assert "repeat the 'crashq serve' command" in crashq("replay", "served", *worker(), status=2).stderr
-    crashq("run", crashq.write("plain.yaml", {"duration": "1s", "queues": {"orders": {}}, "producers": SCENARIO["producers"]}), "--out", "run")
+    crashq("run", crashq.write("plain.yaml", {"duration": "3s", "queues": {"orders": {}}, "producers": SCENARIO["producers"]}), "--out", "run")
     assert "has no program" in crashq("replay", "run", *worker(), status=2).stderr
 
 
