@@ -202,7 +202,7 @@ void load_client_zones(struct loading *loading, const struct tree_node *root)
     uint32_t with_brokers = 0;
     for (uint32_t node = 0; zones && node < scenario_brokers(scenario); node++)
         with_brokers |= 1U << zones->of_node[node];
-    struct zone_list *consumers = g_new(struct zone_list, scenario->consumer_count);
+    struct zone_list *consumers = g_new0(struct zone_list, scenario->consumer_count);
     struct zone_list *producers = g_new(struct zone_list, scenario->producer_count);
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         consumers[i] = group_read(loading, tree_entry(root, "consumers", i), with_brokers);
