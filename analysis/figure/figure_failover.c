@@ -29,7 +29,7 @@ struct episode {
 
 struct failover_row {
     const char *variant, *remark; /* the remark stands in place of the phases */
-    GArray *strikes;              /* struct bar: the first one of each fault, in the time of the row */
+    GArray *injections;           /* struct bar: the first one of each fault, in the time of the row */
     struct episode episode;
 };
 
@@ -93,16 +93,16 @@ static bool episode_has(const struct episode *episode, const struct bar *bar)
 static double episode_next(const struct lanes *lanes, double at)
 {
     for (guint i = 0; i < lanes->bars->len; i++) {
-        const struct bar *strike = bar_at(lanes, i);
-        if (strike->lane != 0 || strike->begin <= at)
+        const struct bar *injection = bar_at(lanes, i);
+        if (injection->lane != 0 || injection->begin <= at)
             continue;
-        bool joins = strike->begin <= at + 2 * OUTAGE_LEAD_S;
+        bool joins = injection->begin <= at + 2 * OUTAGE_LEAD_S;
         for (guint k = 0; k < i && !joins && isfinite(at); k++)
-            joins = bar_at(lanes, k)->lane != 0 && bar_at(lanes, k)->begin + OUTAGE_LEAD_S < strike->begin &&
-                    bar_at(lanes, k)->end > strike->begin;
+            joins = bar_at(lanes, k)->lane != 0 && bar_at(lanes, k)->begin + OUTAGE_LEAD_S < injection->begin &&
+                    bar_at(lanes, k)->end > injection->begin;
         if (!joins)
-            return strike->begin;
-        at = strike->begin;
+            return injection->begin;
+        at = injection->begin;
     }
     return INFINITY;
 }
@@ -181,7 +181,7 @@ static struct failover_row *row_add(struct failovers *failovers, const char *var
 
 static void row_clear(void *row)
 {
-    g_array_unref(((struct failover_row *)row)->strikes);
+    g_array_unref(((struct failover_row *)row)->injections);
 }
 
 static void row_fill(struct failovers *failovers, struct failover_row *row, const struct episode *episode)
@@ -194,8 +194,8 @@ static void row_fill(struct failovers *failovers, struct failover_row *row, cons
             continue;
         bar.end = (bar.lane == 0 ? bar.begin : bar.end) - episode->origin;
         bar.begin -= episode->origin;
-        if (bar.lane == 0 && text_index(named, bar.cause) == row->strikes->len)
-            g_array_append_val(row->strikes, bar);
+        if (bar.lane == 0 && text_index(named, bar.cause) == row->injections->len)
+            g_array_append_val(row->injections, bar);
         g_string_append_printf(failovers->bars, "%u %u %d ", failovers->rows->len, bar.lane, bar.censored);
         script_number(failovers->bars, bar.begin);
         script_number(failovers->bars, bar.end);
@@ -282,14 +282,14 @@ static char *time_words(const struct axis *axis, const char *lead, double second
 }
 
 /* "stall + crash at 1.2 s". The caller frees the text. */
-static char *injections_text(const struct failovers *failovers, const GArray *strikes)
+static char *injections_text(const struct failovers *failovers, const GArray *injections)
 {
     GString *words = g_string_new(NULL);
-    for (guint i = 0; i < strikes->len; i++) {
-        const struct bar *strike = &g_array_index(strikes, struct bar, i);
-        g_autofree char *time = time_words(&failovers->axis, " at ", strike->begin);
-        g_string_append_printf(words, "%s%s%s", i > 0 ? " + " : "", figure_label(failovers->drawing, strike->cause),
-                               strikes->len > 1 ? time : "");
+    for (guint i = 0; i < injections->len; i++) {
+        const struct bar *injection = &g_array_index(injections, struct bar, i);
+        g_autofree char *time = time_words(&failovers->axis, " at ", injection->begin);
+        g_string_append_printf(words, "%s%s%s", i > 0 ? " + " : "", figure_label(failovers->drawing, injection->cause),
+                               injections->len > 1 ? time : "");
     }
     return g_string_free(words, FALSE);
 }
@@ -303,7 +303,7 @@ static void rows_script(struct failovers *failovers, bool named)
     g_autoptr(GPtrArray) lengths = g_ptr_array_new_with_free_func(g_free);
     bool shared = named;
     for (guint i = 0; i < failovers->rows->len; i++) {
-        g_ptr_array_add(faults, injections_text(failovers, rows[i].strikes));
+        g_ptr_array_add(faults, injections_text(failovers, rows[i].injections));
         shared = shared && g_str_equal(faults->pdata[i], faults->pdata[0]);
     }
     for (guint i = 0; i < failovers->rows->len; i++) {
@@ -328,7 +328,7 @@ static void failovers_script(struct failovers *failovers, bool named)
     g_autoptr(GPtrArray) entries = g_ptr_array_new_with_free_func(g_free), titles = g_ptr_array_new();
     bool joined = false;
     for (guint i = 0; i < failovers->rows->len && drawing->fault == NULL; i++)
-        joined = joined || g_array_index(failovers->rows, struct failover_row, i).strikes->len > 1;
+        joined = joined || g_array_index(failovers->rows, struct failover_row, i).injections->len > 1;
     for (size_t phase = 0; phase < G_N_ELEMENTS(phases); phase++)
         text_index(entries, phases[phase].words);
     text_index(entries, "fault");

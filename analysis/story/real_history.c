@@ -22,7 +22,7 @@ struct real_history *real_history_new(GArray *events)
     struct real_history *history = g_new(struct real_history, 1);
     *history = (struct real_history){.events = events,
                                      .logs = g_ptr_array_new_with_free_func(g_free),
-                                     .strikes = g_array_new(FALSE, FALSE, sizeof(struct history_event))};
+                                     .injections = g_array_new(FALSE, FALSE, sizeof(struct history_event))};
     return history;
 }
 
@@ -32,7 +32,7 @@ void real_history_free(struct real_history *history)
         return;
     g_array_unref(history->events);
     g_ptr_array_unref(history->logs);
-    g_array_unref(history->strikes);
+    g_array_unref(history->injections);
     g_free(history->death);
     tree_free(history->operations);
     g_free(history->first_unanswered);

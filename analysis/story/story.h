@@ -123,11 +123,11 @@ int live_history_read(const char *directory, const struct world_shape *shape, GA
 #define REAL_REPORT_FILE "finding.md"
 #define REAL_SCRIPT_FILE "finding.py"
 
-struct real_history { /* of a run on a real broker in virtual time */
-    GArray *events;   /* struct event */
-    GPtrArray *logs;  /* char*, by actor; NULL: it has none */
-    GArray *strikes;  /* struct history_event of the faults; a result does not store them */
-    char *death;      /* a node has ended by itself, with its last lines; NULL: none has, or this was read */
+struct real_history {   /* of a run on a real broker in virtual time */
+    GArray *events;     /* struct event */
+    GPtrArray *logs;    /* char*, by actor; NULL: it has none */
+    GArray *injections; /* struct history_event of the faults; a result does not store them */
+    char *death;        /* a node has ended by itself, with its last lines; NULL: none has, or this was read */
     /* A history that was read lacks the rest, too. */
     struct real_finding finding;
     bool refuses_damage;          /* a node has refused its damaged files */

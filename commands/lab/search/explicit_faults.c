@@ -71,8 +71,8 @@ static void strikes_add(void *context, const struct history_event *event)
 static void strikes_recall(struct strikes *strikes, guint64 seed)
 {
     struct run_result *result = real_run(strikes->shape, seed, REAL_MAY_CUT);
-    for (guint i = 0; result != NULL && i < result->history->strikes->len; i++)
-        strikes_add(strikes, &g_array_index(result->history->strikes, struct history_event, i));
+    for (guint i = 0; result != NULL && i < result->history->injections->len; i++)
+        strikes_add(strikes, &g_array_index(result->history->injections, struct history_event, i));
     run_result_free(result);
 }
 

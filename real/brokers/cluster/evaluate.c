@@ -32,7 +32,7 @@ struct judge {
     struct derived_queue *derived; /* by queue */
     bool *exposed;                 /* by queue, see exposure_find() */
     uint64_t gone, seed;           /* as in struct live_log */
-    uint32_t striking;             /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
+    uint32_t last_fault;           /* 1 + the fault whose targets were logged last; 0: a fault has ended since */
     uint64_t answers;
     int64_t now_ns;
     bool ended, by_library, is_virtual, nodes_hit;
@@ -279,8 +279,8 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
     bool kills = fault_applied(fault) == &fault_kill || fault_applied(fault) == &fault_power_off;
     judge->result.totals.disturbed_ns = judge->now_ns;
     for (uint32_t queue = 0; queue < judge->shape->scenario->queue_count; queue++)
-        judge->unseen[queue].incidents += begins && judge->striking != 1 + change->fault;
-    judge->striking = begins ? 1 + change->fault : 0;
+        judge->unseen[queue].incidents += begins && judge->last_fault != 1 + change->fault;
+    judge->last_fault = begins ? 1 + change->fault : 0;
     judge->nodes_hit |= MIN(change->actor, change->value) < judge->shape->node_count;
     if (begins && (fault_effects(fault) & FAULT_CRASHES) != 0 && !shape_is_node(judge->shape, change->actor))
         judge_record(judge, (struct observation){.kind = OBSERVE_CRASHED, .actor = (uint16_t)change->actor});

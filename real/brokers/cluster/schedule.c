@@ -433,7 +433,7 @@ static bool turn_is_due(struct schedule *schedule, uint32_t index, int64_t now_n
     return false;
 }
 
-static void fault_strike(struct schedule *schedule, uint32_t index)
+static void fault_inject(struct schedule *schedule, uint32_t index)
 {
     const struct scenario_fault *fault = &schedule->scenario->faults[index];
     struct course *course = &schedule->courses[index];
@@ -488,7 +488,7 @@ static void fault_advance(struct schedule *schedule, uint32_t index, int64_t now
     if (course->hits > 0 || course->turns != 0)
         schedule_log(schedule, HISTORY_FAULT_SKIPPED, &(struct hit){.fault = index, .other = SKIP_ACTIVE});
     else if (fault->random != &fault_chaos || chaos_permits(schedule, fault))
-        fault_strike(schedule, index);
+        fault_inject(schedule, index);
     if (fault->recurring && (!fault->renews || course->hits == 0))
         course_plan(schedule, index, due_ns);
 }

@@ -27,36 +27,36 @@ static gint steps_compare(gconstpointer a, gconstpointer b)
     return one->time_ns < other->time_ns ? -1 : one->time_ns > other->time_ns;
 }
 
-static const struct fault_kind *injection_kind(const struct world_shape *shape, const struct history_event *strike)
+static const struct fault_kind *injection_kind(const struct world_shape *shape, const struct history_event *injection)
 {
-    return fault_applied(&shape->scenario->faults[strike->fault]);
+    return fault_applied(&shape->scenario->faults[injection->fault]);
 }
 
 /* Links that change together share a line. */
-static void strikes_add(GArray *steps, const struct world_shape *shape, const GArray *strikes, int64_t until_ns)
+static void injections_add(GArray *steps, const struct world_shape *shape, const GArray *injections, int64_t until_ns)
 {
     const struct history_event *last = NULL;
-    for (guint i = 0; i < strikes->len; i++) {
-        const struct history_event *strike = &g_array_index(strikes, struct history_event, i);
-        bool begins = strike->kind == HISTORY_FAULT_BEGINS;
-        const struct fault_kind *kind = injection_kind(shape, strike);
-        if (strike->time_ns > until_ns || MAX(strike->actor, strike->value) >= shape->actor_count ||
-            !(begins || (strike->kind == HISTORY_FAULT_ENDS && kind->ends_with != NULL)))
+    for (guint i = 0; i < injections->len; i++) {
+        const struct history_event *injection = &g_array_index(injections, struct history_event, i);
+        bool begins = injection->kind == HISTORY_FAULT_BEGINS;
+        const struct fault_kind *kind = injection_kind(shape, injection);
+        if (injection->time_ns > until_ns || MAX(injection->actor, injection->value) >= shape->actor_count ||
+            !(begins || (injection->kind == HISTORY_FAULT_ENDS && kind->ends_with != NULL)))
             continue;
-        bool of_link = strike->value != strike->actor;
-        bool restarts = (fault_effects(&shape->scenario->faults[strike->fault]) & FAULT_CRASHES) != 0;
+        bool of_link = injection->value != injection->actor;
+        bool restarts = (fault_effects(&shape->scenario->faults[injection->fault]) & FAULT_CRASHES) != 0;
         g_autofree char *action = begins     ? g_strdup(kind->keys[0].name)
                                   : restarts ? g_strdup("restart")
                                              : g_strconcat("end of ", kind->keys[0].name, NULL);
-        g_autofree char *target = g_strconcat(shape->actors[strike->actor].name, of_link ? "-" : NULL,
-                                              shape->actors[strike->value].name, NULL);
-        bool joins = last != NULL && last->fault == strike->fault && last->time_ns == strike->time_ns &&
-                     last->kind == strike->kind;
+        g_autofree char *target = g_strconcat(shape->actors[injection->actor].name, of_link ? "-" : NULL,
+                                              shape->actors[injection->value].name, NULL);
+        bool joins = last != NULL && last->fault == injection->fault && last->time_ns == injection->time_ns &&
+                     last->kind == injection->kind;
         const char *before = joins ? g_array_index(steps, struct step, steps->len - 1).text : action;
         const char *when = kind == &fault_corrupt ? " just before its next start" : NULL;
-        struct step step = {strike->time_ns, g_strconcat(before, joins ? ", " : " ", target, when, NULL)};
+        struct step step = {injection->time_ns, g_strconcat(before, joins ? ", " : " ", target, when, NULL)};
         g_array_append_val(g_array_set_size(steps, steps->len - joins), step);
-        last = strike;
+        last = injection;
     }
 }
 
@@ -91,7 +91,7 @@ static void steps_append(GString *report, const struct world_shape *shape, const
     g_autoptr(GArray) steps = g_array_new(FALSE, FALSE, sizeof(struct step));
     g_autoptr(GString) text = g_string_new(NULL);
     g_array_set_clear_func(steps, step_clear);
-    strikes_add(steps, shape, history->strikes, until_ns);
+    injections_add(steps, shape, history->injections, until_ns);
     if (log->workload.finding.seen[0] != '\0' || log->workload.count < STEPS_MAX) /* or they would hide the faults */
         operations_add(steps, &log->workload);
     else
@@ -159,10 +159,10 @@ static void quotes_append(GString *report, const struct world_shape *shape, cons
                           int64_t until_ns)
 {
     int64_t from_ns = 0;
-    for (guint i = history->strikes->len, count = 0; i-- > 0 && count < QUOTED_FAULTS;) {
-        const struct history_event *strike = &g_array_index(history->strikes, struct history_event, i);
-        count += strike->time_ns <= until_ns && strike->kind == HISTORY_FAULT_BEGINS;
-        from_ns = strike->time_ns;
+    for (guint i = history->injections->len, count = 0; i-- > 0 && count < QUOTED_FAULTS;) {
+        const struct history_event *injection = &g_array_index(history->injections, struct history_event, i);
+        count += injection->time_ns <= until_ns && injection->kind == HISTORY_FAULT_BEGINS;
+        from_ns = injection->time_ns;
     }
     g_autoptr(GArray) quotes = real_history_quotes(history, shape, from_ns, until_ns);
     g_autoptr(GString) text = g_string_new(NULL);
@@ -176,17 +176,17 @@ static void quotes_append(GString *report, const struct world_shape *shape, cons
 }
 
 /* NULL: a fault is more than the restart of a single server. */
-static char *script_new(const struct world_shape *shape, const struct live_log *log, const GArray *strikes)
+static char *script_new(const struct world_shape *shape, const struct live_log *log, const GArray *injections)
 {
     g_autoptr(GArray) restarts = g_array_new(FALSE, FALSE, sizeof(struct script_restart));
-    for (guint i = 0; i < strikes->len; i++) {
-        const struct history_event *strike = &g_array_index(strikes, struct history_event, i);
-        const struct fault_kind *kind = injection_kind(shape, strike);
-        if (strike->kind != HISTORY_FAULT_BEGINS || MAX(strike->actor, strike->value) >= shape->node_count)
+    for (guint i = 0; i < injections->len; i++) {
+        const struct history_event *injection = &g_array_index(injections, struct history_event, i);
+        const struct fault_kind *kind = injection_kind(shape, injection);
+        if (injection->kind != HISTORY_FAULT_BEGINS || MAX(injection->actor, injection->value) >= shape->node_count)
             continue;
         if (kind != &fault_kill && kind != &fault_stop)
             return NULL;
-        g_array_append_vals(restarts, &(struct script_restart){strike->time_ns, kind == &fault_kill}, 1);
+        g_array_append_vals(restarts, &(struct script_restart){injection->time_ns, kind == &fault_kill}, 1);
     }
     return shape->node_count == 1 ? workload_script(&log->workload, restarts, log->config) : NULL;
 }
@@ -232,7 +232,7 @@ void finding_report_add(const struct live_plan *plan, const struct live_outcome 
                            ". `crashq replay` reproduces the run in this folder,\n"
                            "and `logs/` contains the server logs.\n",
                            shape->node_count, shape->node_count == 1 ? "" : "s", plan->seed);
-    history->script = found->violated && live->of_command == NULL ? script_new(shape, log, history->strikes) : NULL;
+    history->script = found->violated && live->of_command == NULL ? script_new(shape, log, history->injections) : NULL;
     if (history->script != NULL)
         g_string_append(report,
                         "`python3 " REAL_SCRIPT_FILE " PATH/TO/nats-server` tries the same steps without crashq.\n");

@@ -152,16 +152,16 @@ static struct digest record_fold(struct digest running, const struct history_eve
 
 /* The targets of one strike get one time, as in the simulator. It has whole milliseconds, because a real fault comes a
  * few microseconds late. */
-static void injection_add(GArray *strikes, struct history_event event)
+static void injection_add(GArray *injections, struct history_event event)
 {
     const struct history_event *last =
-        strikes->len > 0 ? &g_array_index(strikes, struct history_event, strikes->len - 1) : NULL;
+        injections->len > 0 ? &g_array_index(injections, struct history_event, injections->len - 1) : NULL;
     if (last != NULL && last->kind == event.kind && last->fault == event.fault &&
         event.time_ns - last->time_ns < FAULT_AT_NS)
         event.time_ns = last->time_ns;
     event.time_ns -= event.time_ns % NS_PER_MS;
     event.observation = NULL;
-    g_array_append_val(strikes, event);
+    g_array_append_val(injections, event);
 }
 
 static void history_complete(struct run_result *result, const struct world_shape *shape,
@@ -173,7 +173,7 @@ static void history_complete(struct run_result *result, const struct world_shape
             continue;
         result->totals.fingerprint = record_fold(result->totals.fingerprint, &event);
         if (event.kind != HISTORY_OBSERVED && event.kind != HISTORY_PHASE)
-            injection_add(result->history->strikes, event);
+            injection_add(result->history->injections, event);
     }
     for (uint32_t i = 0; i < live->log->workload.count; i++) {
         const struct workload_record *record = &live->log->workload.records[i];
@@ -207,7 +207,7 @@ static void history_complete(struct run_result *result, const struct world_shape
  * same producer, and no earlier than the next fault after the publish. */
 static void loss_date(struct run_result *result)
 {
-    const GArray *events = result->history->events, *strikes = result->history->strikes;
+    const GArray *events = result->history->events, *injections = result->history->injections;
     if (!properties_has(result->breached, PROPERTY_DURABILITY))
         return;
     struct breach *breach = run_breach_entry(result, PROPERTY_DURABILITY);
@@ -217,10 +217,10 @@ static void loss_date(struct run_result *result)
         if (event->kind == EVENT_PUBLISHED && message_same(&event->message, &breach->message))
             published_ns = event->time_ns;
     }
-    for (guint i = 0; i < strikes->len && injected_ns == NS_NEVER; i++) {
-        const struct history_event *strike = &g_array_index(strikes, struct history_event, i);
-        if (strike->kind == HISTORY_FAULT_BEGINS && strike->time_ns >= published_ns)
-            injected_ns = strike->time_ns;
+    for (guint i = 0; i < injections->len && injected_ns == NS_NEVER; i++) {
+        const struct history_event *injection = &g_array_index(injections, struct history_event, i);
+        if (injection->kind == HISTORY_FAULT_BEGINS && injection->time_ns >= published_ns)
+            injected_ns = injection->time_ns;
     }
     for (guint i = 0; i < events->len; i++) {
         const struct event *event = &g_array_index(events, struct event, i);

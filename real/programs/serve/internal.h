@@ -174,7 +174,7 @@ void port_close(struct port *port);
 /* ---- fault_injection.c: prints and injects faults ---- */
 
 /* The targets of a fault that begins or ends are collected into one line. */
-struct strikes {
+struct injections {
     struct stage *stage;
     bool quiet;
     GString *line; /* empty: there is none */
@@ -187,12 +187,12 @@ struct strikes {
     int64_t kill_ns; /* ... and sends SIGKILL then; NS_NEVER: it has */
 };
 
-void injections_recorded(struct strikes *strikes, const struct history_event *event);
+void injections_recorded(struct injections *injections, const struct history_event *event);
 /* Between two advances of the stage: follows the end of the program's processes. Returns when it is due again. */
-int64_t injections_follow(struct strikes *strikes);
-void injections_print(struct strikes *strikes);
+int64_t injections_follow(struct injections *injections);
+void injections_print(struct injections *injections);
 /* Performs a fault, or `heal`, at the time of the stage. See control_answer. */
-int injections_request(struct strikes *strikes, const char *request, GString *ret_line);
+int injections_request(struct injections *injections, const char *request, GString *ret_line);
 
 /* ---- tls.c: encrypts connections ---- */
 

@@ -31,7 +31,7 @@ struct server {
     struct control_port *control;
     struct meter *meter;
     struct metrics_ports *metrics;
-    struct strikes strikes;
+    struct injections injections;
     struct child child;
     struct work_ledger *ledger; /* NULL: there is none */
     const char *ledger_path;
@@ -93,7 +93,7 @@ static void server_recorded(void *context, const struct history_event *event)
 {
     struct server *server = context;
     sockets_recorded(server->sockets, event);
-    injections_recorded(&server->strikes, event);
+    injections_recorded(&server->injections, event);
     if (server->meter != NULL)
         meter_recorded(server->meter, event);
     const struct watcher *watcher = server->options->watcher;
@@ -146,14 +146,14 @@ static int64_t server_turn(struct server *server)
     if (server->ledger != NULL)
         work_ledger_follow(server->ledger, server->stage->now_ns);
     int64_t due_ns = sockets_run(server->sockets);
-    int64_t kill_ns = injections_follow(&server->strikes);
+    int64_t kill_ns = injections_follow(&server->injections);
     if (server->child.supervisor != NULL) {
         int64_t hold_ns = process_set_fault_ns(server->stage->scenario, server->stage->now_ns);
         supervisor_hold(server->child.supervisor, hold_ns);
         kill_ns = MIN(kill_ns, MIN(hold_ns, server->child.tend_ns));
     }
     server->calm_ns = MIN(MIN(due_ns, kill_ns), server->stage->now_ns + WAIT_MAX_NS);
-    injections_print(&server->strikes);
+    injections_print(&server->injections);
     signals_check(server);
     const struct watcher *watcher = server->options->watcher;
     if (watcher != NULL && !watcher->turned(watcher->context, server->stage, sockets_gateway(server->sockets)))
@@ -210,7 +210,7 @@ static int server_answer(void *context, const char *request, GString *ret_line)
 {
     struct server *server = context;
     server_turn(server);
-    int status = injections_request(&server->strikes, request, ret_line);
+    int status = injections_request(&server->injections, request, ret_line);
     ports_follow(server);
     return status;
 }
@@ -470,7 +470,7 @@ static void server_close(struct server *server)
     if (server->timer >= 0)
         close(server->timer);
     g_clear_pointer(&server->meter, meter_free);
-    g_string_free(server->strikes.line, TRUE);
+    g_string_free(server->injections.line, TRUE);
     stage_free(server->stage);
     child_finish(&server->child);
     g_clear_pointer(&server->ledger, work_ledger_free);
@@ -496,7 +496,7 @@ int server_run(struct scenario *scenario, const struct server_options *options)
         meter_use_clock(server.meter, &server.stage->now_ns, 0);
     }
     server.stage->sim = simulator_new(server.stage->shape, &listeners);
-    server.strikes = (struct strikes){
+    server.injections = (struct injections){
         .stage = server.stage, .quiet = options->quiet, .line = g_string_new(NULL), .child = &server.child};
     served_of(scenario)->lacks_command = options->command == NULL;
     process_catch_interrupts();

@@ -25,7 +25,7 @@ struct reading {
     uint32_t dials;
     int32_t writer; /* of the last bytes in the file of the ledger */
     /* The last fault, while more targets can follow */
-    struct live_note strike;
+    struct live_note injection;
     guint sighting, targets;
     int64_t inject_ns;
     GString *line;
@@ -162,7 +162,7 @@ static void injection_begin(struct reading *reading, const struct live_note *not
     sighting.flags |= fault->seen_by == SEEN_BY_BROKER_ONLY ? AFFECTS_SILENT : 0;
     sighting.spared = ~scenario_parts(&reading->scenario->program, &fault->target);
     g_array_insert_val(sightings, at, sighting);
-    reading->strike = *note;
+    reading->injection = *note;
     reading->sighting = at;
     reading->inject_ns = sighting.time_ns;
     if (begins)
@@ -177,7 +177,7 @@ static void fault_read(struct reading *reading, const struct live_note *note)
     uint32_t program = reading->scenario->node_count;
     if (note->history != HISTORY_FAULT_BEGINS && note->history != HISTORY_FAULT_ENDS)
         return;
-    if (note->fault != reading->strike.fault || note->history != reading->strike.history ||
+    if (note->fault != reading->injection.fault || note->history != reading->injection.history ||
         reading->now_ns - reading->inject_ns >= FAULT_AT_NS)
         injection_end(reading);
     if (reading->targets++ == 0)

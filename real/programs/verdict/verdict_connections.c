@@ -207,7 +207,7 @@ static bool session_needs(const struct follow *follow, const struct session *ses
     return needs;
 }
 
-static void node_strike(struct program_verdict *verdict, uint32_t number, int64_t now_ns)
+static void node_fault_begins(struct program_verdict *verdict, uint32_t number, int64_t now_ns)
 {
     struct follow *follow = verdict->follow;
     struct node_seen *node = &follow->presence->nodes[number];
@@ -281,7 +281,7 @@ void presence_fault(struct program_verdict *verdict, const struct history_event 
             continue;
         follow->presence->nodes[ends[i]].faults += step;
         if (begins)
-            node_strike(verdict, ends[i], event->time_ns);
+            node_fault_begins(verdict, ends[i], event->time_ns);
     }
 }
 

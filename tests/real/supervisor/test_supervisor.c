@@ -180,7 +180,7 @@ static void driver_passes(struct host *host, const char *name)
     subject_passes(host, name);
 }
 
-static void pause_and_power_strike_all_processes_of_one_host(void **state)
+static void pause_and_power_hit_all_processes_of_one_host(void **state)
 {
     driver_passes(*state, "host_faults");
 }
@@ -544,7 +544,7 @@ int main(int count, char **arguments)
         HOSTED(a_signalfd_ends_only_a_wait_for_itself),
         HOSTED(rare_calls_answer_as_on_linux),
         HOSTED(a_file_has_the_virtual_date_of_its_last_write),
-        HOSTED(pause_and_power_strike_all_processes_of_one_host),
+        HOSTED(pause_and_power_hit_all_processes_of_one_host),
         HOSTED(a_wrong_clock_moves_the_readings_and_deadlines_of_its_host),
         HOSTED(a_busy_loop_is_cheap_and_delays_no_other_thread),
         HOSTED(a_loop_of_faults_does_not_stop_the_clock_of_a_tree_that_is_alone),

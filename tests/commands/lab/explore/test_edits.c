@@ -40,7 +40,7 @@ static void another_replication_drops_the_keys_of_the_old_one(G_GNUC_UNUSED void
                 "queues: {q: {replication: passive}}\nvariants:\n  a: {queues: {q: {replication: none}}} # a\n");
 }
 
-static void a_strike_enters_each_list_of_faults(G_GNUC_UNUSED void **state)
+static void an_added_fault_enters_each_list_of_faults(G_GNUC_UNUSED void **state)
 {
     assert_edit("faults:\n- {at: 1s, kill: n2} # first\nvariants:\n  a: {faults: []}\n  b: {}\n",
                 (struct edit){"strike", "kill", .target = "n1", .at = "2s"},
@@ -48,7 +48,7 @@ static void a_strike_enters_each_list_of_faults(G_GNUC_UNUSED void **state)
                 "  a: {faults: [{name: kill2, at: 2s, kill: n1, restart: 3s}]}\n  b: {}\n");
 }
 
-static void a_strike_on_one_lane_hits_its_whole_producer(G_GNUC_UNUSED void **state)
+static void a_fault_on_one_lane_hits_its_whole_producer(G_GNUC_UNUSED void **state)
 {
     assert_edit("seed: 1\n", (struct edit){"strike", "cut", .target = "producer web.12p3", .peer = "n1", .at = "0s"},
                 "seed: 1\nfaults:\n  - {name: cut1, at: 0s, cut: producer web.12 <-> n1, for: 3s}\n");
@@ -85,8 +85,8 @@ int main(void)
         cmocka_unit_test(a_new_value_keeps_the_comment_behind_it),
         cmocka_unit_test(a_new_key_gets_the_indent_of_its_block),
         cmocka_unit_test(another_replication_drops_the_keys_of_the_old_one),
-        cmocka_unit_test(a_strike_enters_each_list_of_faults),
-        cmocka_unit_test(a_strike_on_one_lane_hits_its_whole_producer),
+        cmocka_unit_test(an_added_fault_enters_each_list_of_faults),
+        cmocka_unit_test(a_fault_on_one_lane_hits_its_whole_producer),
         cmocka_unit_test(a_fault_moves_stretches_and_goes_by_its_name),
         cmocka_unit_test(an_anchor_stays_while_its_aliases_agree),
         cmocka_unit_test(a_change_to_an_anchor_leaves_its_aliases_as_they_were),

@@ -39,10 +39,10 @@ static struct real_outcome *mock_perform(G_GNUC_UNUSED const struct world_shape 
     return g_malloc(1);
 }
 
-static void strike_keep(void *strikes, const struct history_event *event)
+static void injection_keep(void *injections, const struct history_event *event)
 {
     if (event->kind == HISTORY_FAULT_BEGINS || event->kind == HISTORY_FAULT_ENDS)
-        g_array_append_val(strikes, *event);
+        g_array_append_val(injections, *event);
 }
 
 static struct run_result *mock_judge(const struct world_shape *shape, guint64 seed,
@@ -53,7 +53,7 @@ static struct run_result *mock_judge(const struct world_shape *shape, guint64 se
     struct world_shape *own = failure_shape(&simulated);
     struct run_result *result = run_one_bounded(own, seed, G_MAXUINT64);
     result->history = real_history_new(g_array_new(FALSE, FALSE, sizeof(struct event)));
-    g_free(repetition_run(&(struct repetition){.recorded = strike_keep, .context = result->history->strikes},
+    g_free(repetition_run(&(struct repetition){.recorded = injection_keep, .context = result->history->injections},
                           &(struct trace_source){.shape = own, .seed = seed}));
     shape_free(own);
     return result;

@@ -194,7 +194,7 @@ static inline void answer_all(struct play *play, uint32_t wire, uint8_t flags)
         stage_send(play->stage, wire, &ack);
 }
 
-static inline void strike(const struct play *play, const char *fault)
+static inline void inject(const struct play *play, const char *fault)
 {
     char *problem = served_add_fault(play->scenario, fault, play->scenario->queue_count);
     if (problem != NULL)

@@ -49,18 +49,18 @@ static void the_node_of_the_program_is_the_one_that_it_used_last(void **state)
     (void)state;
     size_t known = 0;
     struct play *play = play_new(CLUSTER);
-    strike(play, "kill: node of program");
+    inject(play, "kill: node of program");
     history_is(play, &known, "0 skipped; ");
     uint32_t first = log_in(play, 1);
     log_in(play, 2);
-    strike(play, "pause: node of program, for: 1ms");
+    inject(play, "pause: node of program, for: 1ms");
     pass_ms(play, 10);
     publish(play, first, 0, "a", CONFIRMED);
-    strike(play, "pause: node of program, for: 1ms");
+    inject(play, "pause: node of program, for: 1ms");
     pass_ms(play, 10);
     history_is(play, &known, "1 begins at 2; 1 ends at 2; 2 begins at 1; 2 ends at 1; ");
-    strike(play, "kill: nodes of program");
-    strike(play, "kill: node of program");
+    inject(play, "kill: nodes of program");
+    inject(play, "kill: node of program");
     history_is(play, &known, "3 begins at 1; 3 begins at 2; 4 skipped; ");
     play_over(play);
 }
@@ -108,7 +108,7 @@ static void an_injected_fault_counts_events_from_then_on_and_repeats(void **stat
     (void)state;
     struct play *play = play_new(CLUSTER);
     log_in(play, 0);
-    strike(play, "when: {event: connected, of: program, nth: 2, times: 2}, disconnect: program");
+    inject(play, "when: {event: connected, of: program, nth: 2, times: 2}, disconnect: program");
     for (uint32_t number = 1; number <= 6; number++) {
         uint32_t wire = log_in(play, 0);
         assert_int_equal(play->clients[wire].lost, number == 2 || number == 4);
@@ -124,25 +124,25 @@ static void an_injected_fault_waits_for_a_new_leader_of_a_declared_queue(void **
     declare(play, (struct queue_wish){.name = "other", .quorum = true, .node = 1});
     declare(play, (struct queue_wish){.name = "jobs", .quorum = true, .node = 2});
     pass_ms(play, 1000);
-    strike(play, "when: {event: elected, of: queue jobs}, slow-disk: n1, factor: 2");
-    strike(play, "when: {event: killed, of: leader of other}, slow-disk: n3, factor: 2");
-    strike(play, "kill: n2, restart: 10ms");
+    inject(play, "when: {event: elected, of: queue jobs}, slow-disk: n1, factor: 2");
+    inject(play, "when: {event: killed, of: leader of other}, slow-disk: n3, factor: 2");
+    inject(play, "kill: n2, restart: 10ms");
     pass_ms(play, 10000);
     history_is(play, &known, "2 begins at 1; 1 begins at 2; 2 ends at 1; ");
-    strike(play, "kill: n3");
+    inject(play, "kill: n3");
     pass_ms(play, 10000);
     history_is(play, &known, "3 begins at 2; 0 begins at 0; ");
     play_over(play);
 }
 
-static void a_disconnect_strikes_directly_after_a_reconnect(void **state)
+static void a_disconnect_occurs_directly_after_a_reconnect(void **state)
 {
     (void)state;
     struct play *play = play_new(CLUSTER "faults: [{when: {event: reconnected}, disconnect: program}]");
     uint32_t first = log_in(play, 0);
     hang_up(play, log_in(play, 1), WIRE_END_ORDERLY);
     assert_false(play->clients[log_in(play, 1)].lost);
-    strike(play, "kill: n1");
+    inject(play, "kill: n1");
     pass_ms(play, 10);
     hang_up(play, first, WIRE_END_ABRUPT);
     uint32_t again = log_in(play, 2);
@@ -158,7 +158,7 @@ static void a_silent_connection_is_replaced_once(void **state)
     size_t known = 0;
     struct play *play = play_new(CLUSTER);
     uint32_t first = log_in(play, 0);
-    strike(play, "power-off: n1");
+    inject(play, "power-off: n1");
     stage_input(play->stage, GUEST_SILENCE, first, 1);
     log_in(play, 1);
     hang_up(play, first, WIRE_END_ABRUPT);
@@ -172,9 +172,9 @@ static void the_restart_counts_from_the_end_of_the_processes(void **state)
     (void)state;
     size_t known = 0;
     struct play *play = play_new(CLUSTER);
-    strike(play, "stop: program, restart: 1s");
+    inject(play, "stop: program, restart: 1s");
     pass_ms(play, 5000);
-    strike(play, "pause: program");
+    inject(play, "pause: program");
     processes_end(play, false);
     pass_ms(play, 999);
     history_is(play, &known, "0 begins at 3; 1 skipped; ");
@@ -188,9 +188,9 @@ static void a_heal_restarts_the_program_only_when_it_is_gone(void **state)
     (void)state;
     size_t known = 0;
     struct play *play = play_new(CLUSTER);
-    strike(play, "stop: program");
+    inject(play, "stop: program");
     stage_input(play->stage, GUEST_HEAL, 0, 0);
-    strike(play, "kill: program");
+    inject(play, "kill: program");
     history_is(play, &known, "0 begins at 3; 0 ends at 3; 1 skipped; ");
     processes_end(play, true);
     processes_end(play, true);
@@ -240,8 +240,8 @@ static void an_injected_clock_jump_expires_the_messages_of_the_program(void **st
     uint32_t wire = log_in(play, 0);
     publish(play, wire, 0, "a", CONFIRMED);
     pass_ms(play, 100);
-    strike(play, "clock-jump: n1, by: +2h");
-    strike(play, "clock-drift: n1, factor: 3");
+    inject(play, "clock-jump: n1, by: +2h");
+    inject(play, "clock-drift: n1, factor: 3");
     publish(play, wire, 0, "b", CONFIRMED);
     pass_ms(play, 100);
     consume(play, wire, 0, 0);
@@ -261,7 +261,7 @@ int main(void)
         cmocka_unit_test(each_event_of_the_program_starts_a_fault),
         cmocka_unit_test(an_injected_fault_counts_events_from_then_on_and_repeats),
         cmocka_unit_test(an_injected_fault_waits_for_a_new_leader_of_a_declared_queue),
-        cmocka_unit_test(a_disconnect_strikes_directly_after_a_reconnect),
+        cmocka_unit_test(a_disconnect_occurs_directly_after_a_reconnect),
         cmocka_unit_test(a_silent_connection_is_replaced_once),
         cmocka_unit_test(the_restart_counts_from_the_end_of_the_processes),
         cmocka_unit_test(a_heal_restarts_the_program_only_when_it_is_gone),

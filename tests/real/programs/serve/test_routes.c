@@ -87,7 +87,7 @@ static void a_confirmed_message_that_a_declared_queue_loses_is_counted(void **st
     binding_set(play, mail, true);
     pass_ms(play, 300);
     binding_set(play, mail, false);
-    strike(play, "kill: n3, restart: 1s");
+    inject(play, "kill: n3, restart: 1s");
     pass_ms(play, 3000);
     play_end(play, GUEST_EXITED);
     assert_int_equal(measured(play, "messages.lost"), 3);
@@ -111,7 +111,7 @@ static void action_draw(struct play *play, struct stream *rng, GArray *queues)
         queue_delete(play, g_array_index(queues, uint16_t, index));
         g_array_remove_index(queues, index);
     } else {
-        strike(play, faults[draw % G_N_ELEMENTS(faults)]);
+        inject(play, faults[draw % G_N_ELEMENTS(faults)]);
     }
 }
 

@@ -16,7 +16,7 @@ static void random_fault(const struct play *play, GRand *random)
                                          "for: 1s, cut: program -> ", "for: 1s, loss: 10%, degrade: program <-> "};
     const char *kind = faults[below(random, G_N_ELEMENTS(faults))];
     g_autofree char *fault = g_strdup_printf("%sn%u", kind, 1 + below(random, 3));
-    strike(play, fault);
+    inject(play, fault);
 }
 
 /* Uses the last four connections, and the last four queues. */
@@ -66,7 +66,7 @@ static void a_dead_machine_resets_a_connection_at_its_first_packet_after_the_res
     (void)state;
     struct play *play = play_new(ONE);
     uint32_t first = log_in(play, 0);
-    strike(play, "power-off: n1, restart: 1s");
+    inject(play, "power-off: n1, restart: 1s");
     assert_int_equal(paced_reach(play->stage->sim, 0), REACH_SILENT);
     pass_ms(play, 5000);
     assert_false(play->clients[first].lost);
@@ -82,7 +82,7 @@ static void a_cut_delays_a_publish_until_the_next_retransmission(void **state)
     (void)state;
     struct play *play = play_new(ONE);
     uint32_t first = log_in(play, 0);
-    strike(play, "isolate: n1, for: 1s");
+    inject(play, "isolate: n1, for: 1s");
     publish(play, first, 0, "a", CONFIRMED);
     pass_ms(play, 1399);
     assert_int_equal(play->clients[first].confirmed, 0);
@@ -119,13 +119,13 @@ static void a_dead_and_a_paused_node_learn_of_a_new_queue(void **state)
     (void)state;
     struct play *play = play_new("cluster: {nodes: 3}");
     uint32_t first = log_in(play, 0);
-    strike(play, "kill: n2, restart: 1s");
-    strike(play, "pause: n3, for: 1s");
+    inject(play, "kill: n2, restart: 1s");
+    inject(play, "pause: n3, for: 1s");
     uint16_t queue = declare(play, (struct queue_wish){.name = "new", .quorum = true});
     pass_ms(play, 5000);
     publish(play, first, queue, "a", CONFIRMED);
     pass_ms(play, 100);
-    strike(play, "kill: leader of new, restart: 1s");
+    inject(play, "kill: leader of new, restart: 1s");
     pass_ms(play, 5000);
     uint32_t second = log_in(play, 1);
     consume(play, second, queue, 0);

@@ -9,11 +9,11 @@ python=$(python3 -c 'import sys; print(sys.executable)') # without a wrapper suc
 # shellcheck disable=SC2034 # holds reads it
 result_file=result/result.json
 
-# beside STATUS BROKER RECIPE FAILURES PROGRAM [ARGUMENT...]: the result is in ./result
-beside() {
+# run_recipe STATUS BROKER RECIPE FAILURES PROGRAM [ARGUMENT...]: the result is in ./result
+run_recipe() {
   local sooner=()
   [ "$1" = 0 ] || sooner=(--set program.patience=15s) # a finding needs several runs, and each waits so long
   status "$1" test --broker "$3" --broker-dir "$("$top/tests/brokers" "$2")" --only "$4" --set duration=10s "${sooner[@]}" \
     --jobs 1 --force --out result -- "$python" "$programs/recipes/$5" "${@:6}"
 }
-copes() { beside 0 "$@"; holds '.test | .ledger and .limits == [] and all(.failures[]; .outcome == "held")'; }
+copes() { run_recipe 0 "$@"; holds '.test | .ledger and .limits == [] and all(.failures[]; .outcome == "held")'; }

@@ -101,7 +101,7 @@ static void each_plan_is_a_scenario_that_outlasts_its_faults(void **state)
     }
 }
 
-static void no_first_fault_strikes_during_the_start_up(void **state)
+static void no_first_fault_occurs_during_the_start_up(void **state)
 {
     (void)state;
     struct setting *setting = setting_new(NULL, WORKER);
@@ -251,7 +251,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_plan_is_a_scenario_that_outlasts_its_faults),
-        cmocka_unit_test(no_first_fault_strikes_during_the_start_up),
+        cmocka_unit_test(no_first_fault_occurs_during_the_start_up),
         cmocka_unit_test(the_search_has_second_faults_and_silences_around_the_heartbeat),
         cmocka_unit_test(all_simplifications_leave_one_short_fault),
         cmocka_unit_test(a_simplification_drops_each_fault_that_the_last_one_does_not_need),

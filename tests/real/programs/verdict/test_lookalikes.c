@@ -23,7 +23,7 @@ static void a_header_tells_a_repetition_from_an_equal_body(void **state)
         tagged_publish(play, wire, "2");
         pass_ms(play, 1000);
         tagged_publish(play, wire, "3");
-        strike(play, "disconnect: program");
+        inject(play, "disconnect: program");
         notice_loss(play, wire);
         wire = log_in(play, 0);
         tagged_publish(play, wire, repeats ? "3" : "4");
@@ -68,7 +68,7 @@ static uint64_t slowdowns(int later_ms, int spurt_s)
                            &(struct frame){.kind = FRAME_ACK, .channel = 1, .tag = ++client->answered});
         }
         if (wire == 0) {
-            strike(play, "disconnect: program");
+            inject(play, "disconnect: program");
             notice_loss(play, wire);
         }
     }

@@ -20,7 +20,7 @@ static void a_publisher_that_waits_for_one_confirm_has_an_outage(void **state G_
     struct play *play = play_new("{duration: 10m, queues: {q: {}}, cluster: {disk: {fsync: 128ms}}}");
     uint32_t wire = log_in(play, 0);
     pass_ms(play, 1000);
-    strike(play, "{slow-disk: n1, factor: 1000}");
+    inject(play, "{slow-disk: n1, factor: 1000}");
     publish(play, wire, 0, "a", CONFIRMED);
     pass_ms(play, 130000);
     assert_int_equal(play->clients[wire].confirmed, 1);
@@ -50,7 +50,7 @@ static void a_publisher_is_not_served_until_it_has_a_connection_again(void **sta
     uint32_t wire = log_in(play, 0);
     publish(play, wire, 0, "a", CONFIRMED);
     pass_ms(play, 100);
-    strike(play, "{kill: n1, restart: 3s}");
+    inject(play, "{kill: n1, restart: 3s}");
     pass_ms(play, 10);
     hang_up(play, wire, WIRE_END_ABRUPT);
     pass_ms(play, 3090);
@@ -82,7 +82,7 @@ static void the_time_after_the_end_of_the_program_is_no_outage(void **state G_GN
         uint32_t wire = log_in(play, 0);
         consume(play, wire, 0, 0);
         if (waits_s > 0)
-            strike(play, "{pause: n1}");
+            inject(play, "{pause: n1}");
         publish(play, wire, 0, "a", CONFIRMED);
         pass_ms(play, 1000 * waits_s);
         play_end(play, GUEST_OUTLASTED);

@@ -64,7 +64,7 @@ static uint32_t worker_start(struct play *play, uint32_t heartbeat_s, uint64_t b
 
 static uint32_t reconnect(struct play *play, uint32_t wire, const char *fault)
 {
-    strike(play, fault);
+    inject(play, fault);
     notice_loss(play, wire);
     return log_in_as(play, 1, 1, 0);
 }
@@ -170,7 +170,7 @@ static void a_consumer_whose_channel_was_closed_must_return(void **state)
     (void)state;
     struct play *play = play_new(FED);
     uint32_t wire = worker_start(play, 0, 1);
-    strike(play, "pause: n1, for: 10ms");
+    inject(play, "pause: n1, for: 10ms");
     pass_ms(play, 100);
     stage_sign(play->stage, SIGN_ERROR, wire, 0, (struct frame){.channel = 1, .count = 404});
     stage_send(play->stage, wire, &(struct frame){.kind = FRAME_CLOSE, .channel = 1});
@@ -193,7 +193,7 @@ static void a_worker_that_empties_the_queue_does_not_hide_a_dead_one(void **stat
     struct play *play = play_new("{" CLUSTER ", producers: {web: {queue: q, every: 100ms, messages: 120}}}");
     uint32_t wire = worker_start(play, 0, 1), other = log_in_as(play, 2, 2, 0);
     consume(play, other, 0, 0);
-    strike(play, KILL);
+    inject(play, KILL);
     notice_loss(play, wire);
     work_for(play, other, 1, 0, LONG_MS);
     verdict_is(play, GUEST_EXITED, EXIT_VIOLATED, SYMPTOM_CONSUMER_AWAY);
@@ -206,7 +206,7 @@ static void silent_verdict_is(const char *yaml, uint32_t heartbeat_s, const char
     struct play *play = play_new(yaml);
     worker_start(play, heartbeat_s, 1);
     pass_ms(play, 10);
-    strike(play, fault);
+    inject(play, fault);
     pass_ms(play, ms);
     verdict_is(play, GUEST_OUTLASTED, status, SYMPTOM_CONSUMER_AWAY);
 }
@@ -237,7 +237,7 @@ static void a_connection_that_waits_for_a_retransmission_is_undecided(void **sta
     (void)state;
     struct play *play = play_new(FED);
     uint32_t wire = worker_start(play, 0, 1);
-    strike(play, "cut: program <-> n1, for: 53s");
+    inject(play, "cut: program <-> n1, for: 53s");
     stage_input(play->stage, GUEST_SILENCE, wire, 1);
     pass_ms(play, 85000);
     verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, SYMPTOM_CONSUMER_AWAY);
@@ -265,7 +265,7 @@ static void a_program_that_ends_with_its_connection_fails_even_with_status_0(voi
     for (int at_once = 0; at_once <= 1; at_once++) {
         struct play *play = play_new(FED);
         uint32_t wire = worker_start(play, 0, 1);
-        strike(play, KILL);
+        inject(play, KILL);
         notice_loss(play, wire);
         pass_ms(play, at_once ? 0 : 3000);
         verdict_is(play, GUEST_EXITED, at_once ? EXIT_VIOLATED : EXIT_VACUOUS, SYMPTOM_CONSUMER_AWAY);
@@ -278,7 +278,7 @@ static void a_restarted_program_must_subscribe_again(void **state)
     for (int faulty = 0; faulty <= 1; faulty++) {
         struct play *play = play_new(FED);
         uint32_t wire = worker_start(play, 0, 1);
-        strike(play, "stop: program, restart: 1s");
+        inject(play, "stop: program, restart: 1s");
         hang_up(play, wire, WIRE_END_ORDERLY);
         stage_input(play->stage, GUEST_DOWN, 0, 0);
         pass_ms(play, 1500);
@@ -326,7 +326,7 @@ static void a_publisher_without_confirms_can_finish_during_a_silence(void **stat
     (void)state;
     struct play *play = play_new("{" CLUSTER ", program: {may-lose: q}}");
     uint32_t wire = sender_start(play);
-    strike(play, "power-off: n1, restart: 3s");
+    inject(play, "power-off: n1, restart: 3s");
     for (int i = 0; i < 10; i++) {
         publish(play, wire, 0, "statistics", 0);
         pass_ms(play, STEP_MS);
@@ -344,7 +344,7 @@ static void an_idle_publisher_may_reconnect_only_with_its_next_message(void **st
     struct play *play = play_new(PLAIN);
     uint32_t wire = sender_start(play);
     pass_ms(play, 1000);
-    strike(play, KILL);
+    inject(play, KILL);
     notice_loss(play, wire);
     pass_ms(play, LONG_MS);
     verdict_is(play, GUEST_OUTLASTED, EXIT_VACUOUS, SYMPTOM_CONNECTION_AWAY);
@@ -357,7 +357,7 @@ static void only_a_new_process_can_take_over_from_a_dead_publisher(void **state)
         struct play *play = play_new(PLAIN);
         uint32_t first = log_in_as(play, 0, 1, 0), other = old ? log_in_as(play, 2, 2, 0) : 0;
         send_for(play, first, 0, 2000);
-        strike(play, KILL);
+        inject(play, KILL);
         notice_loss(play, first);
         send_for(play, old ? other : log_in_as(play, 2, 2, 0), 0, LONG_MS);
         verdict_is(play, GUEST_OUTLASTED, failing(old), SYMPTOM_PUBLISHER_STALLED);
@@ -406,7 +406,7 @@ static void a_publisher_with_a_connection_for_each_message_must_go_on(void **sta
     for (int faulty = 0; faulty <= 1; faulty++) {
         struct play *play = play_new(PLAIN);
         send_briefly(play, 0, 10);
-        strike(play, KILL);
+        inject(play, KILL);
         pass_ms(play, 2000);
         send_briefly(play, 0, faulty ? 0 : 10);
         pass_ms(play, LONG_MS);
@@ -422,7 +422,7 @@ static void a_publisher_must_go_on_after_a_nack(void **state)
             play_new("{cluster: {nodes: 2}, queues: {q: {unavailable: reject}}, program: {may-lose: q}}");
         uint32_t wire = log_in_as(play, 1, 1, 0);
         send_for(play, wire, 0, 2000);
-        strike(play, KILL);
+        inject(play, KILL);
         send_for(play, wire, 0, faulty ? 300 : 4000);
         assert_int_not_equal(play->clients[wire].nacks, 0);
         pass_ms(play, LONG_MS);
@@ -436,7 +436,7 @@ static void a_publisher_must_go_on_after_a_late_confirm(void **state)
     for (int faulty = 0; faulty <= 1; faulty++) {
         struct play *play = play_new(PLAIN);
         uint32_t wire = sender_start(play);
-        strike(play, "pause: n1, for: 1s");
+        inject(play, "pause: n1, for: 1s");
         send_for(play, wire, 0, faulty ? STEP_MS : 800);
         pass_ms(play, LONG_MS);
         verdict_is(play, GUEST_OUTLASTED, failing(faulty), SYMPTOM_PUBLISHER_STALLED);
@@ -506,7 +506,7 @@ static void a_subscriber_must_bind_its_new_queue(void **state)
         bind_to(play, 0, old);
         consume(play, subscriber, old, FRAME_AUTO_ACK);
         send_for(play, sender, 0, 2000);
-        strike(play, "disconnect: n1");
+        inject(play, "disconnect: n1");
         notice_loss(play, subscriber);
         queue_delete(play, old);
         subscriber = log_in_as(play, 1, 1, 0);
@@ -529,7 +529,7 @@ static void a_queue_for_replies_must_return_only_if_replies_go_on(void **state)
         consume(play, caller, replies, FRAME_AUTO_ACK);
         publish(play, server, replies, "reply", DIRECT);
         pass_ms(play, 1000);
-        strike(play, "disconnect: n1");
+        inject(play, "disconnect: n1");
         notice_loss(play, caller);
         queue_delete(play, replies);
         for (int ms = 0; ms < LONG_MS; ms += 1000) {
@@ -551,7 +551,7 @@ static void a_caller_may_change_its_queue_for_replies_again(void **state)
         consume(play, caller, first, FRAME_AUTO_ACK);
         publish(play, server, first, "reply", DIRECT);
         pass_ms(play, 1000);
-        strike(play, "disconnect: n1");
+        inject(play, "disconnect: n1");
         notice_loss(play, caller);
         queue_delete(play, first);
         caller = log_in_as(play, 0, 1, 0);
@@ -599,7 +599,7 @@ static void a_consumer_must_return_if_its_queue_dies_with_another_node(void **st
     struct play *play = play_new(PLAIN);
     uint16_t queue = declare(play, (struct queue_wish){.name = "transient"});
     consume(play, log_in_as(play, 1, 1, 0), queue, 0);
-    strike(play, KILL);
+    inject(play, KILL);
     queue_delete(play, queue);
     pass_ms(play, LONG_MS);
     verdict_is(play, GUEST_OUTLASTED, EXIT_VIOLATED, SYMPTOM_CONSUMER_AWAY);

@@ -37,7 +37,7 @@ static void send_for(struct play *play, uint32_t wire, const char *id, int ms)
 
 static uint32_t reconnect(struct play *play, uint32_t wire, const char *fault)
 {
-    strike(play, fault);
+    inject(play, fault);
     notice_loss(play, wire);
     return log_in_as(play, 1, 1, 0);
 }
@@ -59,7 +59,7 @@ static void only_a_caller_repeats_a_confirmed_message_into_a_silence(void **stat
         publish(play, wire, 0, "request", CONFIRMED);
         pass_ms(play, 50);
         assert_int_equal(play->clients[wire].confirmed, 1);
-        strike(play, "power-off: n1");
+        inject(play, "power-off: n1");
         for (int i = 0; i < 3; i++) {
             pass_ms(play, 700);
             publish(play, wire, 0, "request", CONFIRMED);
@@ -97,7 +97,7 @@ static void an_idle_publisher_may_still_wait_for_the_confirm_of_a_lost_connectio
         send_for(play, wire, NULL, 2000);
         stage_input(play->stage, GUEST_HOLD, wire, 1);
         send_for(play, wire, "last", 100);
-        strike(play, "disconnect: program");
+        inject(play, "disconnect: program");
         pass_ms(play, 50);
         hang_up(play, wire, WIRE_END_ABRUPT);
         wire = log_in_as(play, 1, 1, 0);
@@ -157,7 +157,7 @@ static void a_queue_that_dies_before_its_first_use_must_be_declared_again(void *
         if (cases[i].probes)
             refuse(play, wire, 2, 404, QUEUE_DECLARE);
         pass_ms(play, 100);
-        strike(play, KILL);
+        inject(play, KILL);
         queue_delete(play, queue);
         notice_loss(play, wire);
         wire = log_in_as(play, 1, 1, 0);
@@ -211,7 +211,7 @@ static void the_shutdown_of_a_node_gives_no_more_time_than_its_crash(void **stat
         struct play *play = play_new(PLAIN);
         uint32_t wire = log_in_as(play, 0, 1, 0);
         consume(play, wire, 0, 0);
-        strike(play, "stop: n1, restart: 2s");
+        inject(play, "stop: n1, restart: 2s");
         refuse(play, wire, 0, 320, 0);
         pass_ms(play, 200);
         notice_loss(play, wire);
@@ -229,7 +229,7 @@ static void a_program_that_is_never_restarted_has_shown_no_recovery(void **state
         struct play *play = play_new("{" CLUSTER ", drain: {heal: none}}");
         uint32_t wire = log_in_as(play, 0, 1, 0);
         consume(play, wire, 0, 0);
-        strike(play, stops ? "stop: program" : "kill: program");
+        inject(play, stops ? "stop: program" : "kill: program");
         hang_up(play, wire, stops ? WIRE_END_ORDERLY : WIRE_END_ABRUPT);
         stage_input(play->stage, GUEST_DOWN, 0, !stops);
         pass_ms(play, LONG_MS);
@@ -264,7 +264,7 @@ static void only_connections_that_grow_with_each_recovery_are_a_leak(void **stat
         const uint32_t *counts = cases[i].counts;
         for (uint32_t turn = 0; turn < 4 && counts[turn] > 0; turn++) {
             if (turn > 0)
-                strike(play, "disconnect: program");
+                inject(play, "disconnect: program");
             for (uint32_t old = 0; turn > 0 && old < counts[turn - 1]; old++)
                 notice_loss(play, wires[old]);
             pool_fill(play, wires, 0, 1, cases[i].publishes);
@@ -302,7 +302,7 @@ static void connections_that_silent_faults_leave_behind_are_no_leak(void **state
         consume(play, log_in_as(play, node, 1, 0), 0, 0);
         pass_ms(play, LONG_MS);
         if (node < 2)
-            strike(play, node == 0 ? "cut: program <-> n1" : "cut: program <-> n2");
+            inject(play, node == 0 ? "cut: program <-> n1" : "cut: program <-> n2");
         pass_ms(play, 1000);
     }
     play_end(play, GUEST_OUTLASTED);
@@ -351,7 +351,7 @@ static void a_loss_without_confirms_is_the_same_mistake_as_dropping_them(void **
     uint32_t wire = log_in_as(play, 0, 1, 0);
     send_three(play, wire, CONFIRMED);
     wire = reconnect(play, wire, "disconnect: program");
-    strike(play, "power-off: n2");
+    inject(play, "power-off: n2");
     send_three(play, wire, 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
     assert_string_equal(verdict_mistake(play->result->program_verdict, "lost_without_confirms").name, "drops confirms");

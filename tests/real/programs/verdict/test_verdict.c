@@ -6,7 +6,7 @@
 
 static uint32_t fail_over(struct play *play, uint32_t wire, const char *fault, uint32_t node)
 {
-    strike(play, fault);
+    inject(play, fault);
     pass_ms(play, 2000);
     assert_true(play->clients[wire].lost);
     hang_up(play, wire, WIRE_END_ABRUPT);
@@ -20,7 +20,7 @@ static void publishes_without_confirms_die_with_their_node(void **state)
     uint32_t first = log_in(play, 0);
     publish(play, first, 0, "safe", 0);
     pass_ms(play, 10);
-    strike(play, "power-off: n1");
+    inject(play, "power-off: n1");
     publish(play, first, 0, "a", 0);
     publish(play, first, 0, "b", 0);
     assert_int_equal(play_end(play, GUEST_EXITED), EXIT_VIOLATED);
@@ -73,7 +73,7 @@ static void a_nacked_message_must_be_sent_again(void **state)
     (void)state;
     struct play *play = play_new("{cluster: {nodes: 2}, queues: {q: {unavailable: reject}}}");
     uint32_t wire = log_in(play, 1);
-    strike(play, "kill: n1, restart: 1s");
+    inject(play, "kill: n1, restart: 1s");
     pass_ms(play, 100);
     publish(play, wire, 0, "a", CONFIRMED);
     publish(play, wire, 0, "b", CONFIRMED);
@@ -122,7 +122,7 @@ static void automatic_acknowledgements_lose_the_messages_on_their_way(void **sta
     struct play *play = play_new(THREE);
     uint32_t first = log_in(play, 0);
     consume(play, first, 0, FRAME_AUTO_ACK);
-    strike(play, "cut: program <-> n1");
+    inject(play, "cut: program <-> n1");
     publish(play, log_in(play, 1), 0, "a", CONFIRMED);
     pass_ms(play, 100);
     hang_up(play, first, WIRE_END_ABRUPT);
@@ -138,7 +138,7 @@ static void a_message_whose_confirm_was_lost_is_delivered_twice(void **state)
     (void)state;
     struct play *play = play_new(THREE);
     uint32_t first = log_in(play, 0);
-    strike(play, "cut: n1 -> program");
+    inject(play, "cut: n1 -> program");
     publish(play, first, 0, "a", CONFIRMED);
     pass_ms(play, 100);
     hang_up(play, first, WIRE_END_ABRUPT);
@@ -173,7 +173,7 @@ static void a_consumer_that_waits_at_a_dead_machine_has_never_returned(void **st
     struct play *play = play_new(THREE);
     uint32_t first = log_in(play, 0);
     consume(play, first, 0, 0);
-    strike(play, "power-off: n1");
+    inject(play, "power-off: n1");
     pass_ms(play, 11000);
     assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VIOLATED);
     assert_int_equal(symptoms(play, SYMPTOM_CONSUMER_AWAY), 1);
@@ -186,7 +186,7 @@ static void a_consumer_needs_some_time_to_return(void **state)
     struct play *play = play_new(THREE);
     uint32_t first = log_in(play, 0);
     consume(play, first, 0, 0);
-    strike(play, "kill: n1");
+    inject(play, "kill: n1");
     pass_ms(play, 500);
     assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VACUOUS);
     play_free(play);
@@ -198,7 +198,7 @@ static void a_consumer_can_return_before_it_closes_its_dead_connection(void **st
     struct play *play = play_new(THREE);
     uint32_t first = log_in(play, 0);
     consume(play, first, 0, 0);
-    strike(play, "power-off: n1");
+    inject(play, "power-off: n1");
     pass_ms(play, 990);
     consume(play, log_in(play, 1), 0, 0);
     pass_ms(play, 5000);
@@ -229,7 +229,7 @@ static void the_end_of_the_run_loses_no_message(void **state)
     (void)state;
     struct play *play = play_new(THREE);
     uint32_t first = log_in(play, 0);
-    strike(play, "degrade: n1 -> program, latency: 1s");
+    inject(play, "degrade: n1 -> program, latency: 1s");
     consume(play, first, 0, FRAME_AUTO_ACK);
     publish(play, first, 0, "on its way back", CONFIRMED);
     pass_ms(play, 100);
@@ -348,7 +348,7 @@ static void a_request_that_is_repeated_into_a_silence_is_one_message(void **stat
     for (unsigned how = 0; how <= CONFIRMED; how++) {
         struct play *play = play_new(THREE);
         uint32_t first = log_in(play, 0);
-        strike(play, "power-off: n1");
+        inject(play, "power-off: n1");
         for (const char *const *id = (const char *const[]){"a", "b", "c", NULL}; *id != NULL; id++) {
             publish_content(play, first, 0, (struct publication){.id = *id, .body = "request"}, how);
             pass_ms(play, 1000);
@@ -435,12 +435,12 @@ static int status_after_fault(const char *fault, bool early)
 {
     struct play *play = play_new("{cluster: {nodes: 3}, queues: {other: {}, q: {replication: quorum}}}");
     if (early) {
-        strike(play, fault);
+        inject(play, fault);
         pass_ms(play, 5000);
     }
     consume(play, log_in(play, 0), 1, 0);
     if (!early)
-        strike(play, fault);
+        inject(play, fault);
     pass_ms(play, 5000);
     int status = play_end(play, GUEST_OUTLASTED);
     assert_int_equal(symptoms(play, SYMPTOM_UNTOUCHED), status == EXIT_VACUOUS);
@@ -466,7 +466,7 @@ static void stored_inputs_without_signs_keep_their_verdict(void **state)
     play->clients[play->client_count++].open = true;
     stage_input(play->stage, GUEST_OPEN, 0, 0);
     consume(play, 0, 0, 0);
-    strike(play, "power-off: n1");
+    inject(play, "power-off: n1");
     pass_ms(play, 3000);
     assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VIOLATED);
     play_free(play);

@@ -32,7 +32,7 @@ static void send_body(const struct books *books, uint32_t exchange, const char *
 /* The publishes of this moment are lost. */
 static void fail_over(struct books *books)
 {
-    strike(books->play, "kill: n1, restart: 1s");
+    inject(books->play, "kill: n1, restart: 1s");
     notice_loss(books->play, books->wire);
     books->wire = log_in(books->play, 1);
     pass_ms(books->play, 2000);
@@ -116,7 +116,7 @@ static void work_is_safe_with_a_simulated_consumer_and_not_missed_after_a_loss_o
         note(&books, "want a\n");
         send_body(&books, 0, "a", CONFIRMED | NAMED);
         pass_ms(books.play, 1000);
-        strike(books.play, "kill: n1, restart: 1s, disk: wipe");
+        inject(books.play, "kill: n1, restart: 1s, disk: wipe");
         assert_int_equal(books_close(&books, GUEST_EXITED), EXIT_HELD);
         assert_int_equal(symptoms(books.play, SYMPTOM_BROKER), i == 2);
         play_free(books.play);
@@ -288,7 +288,7 @@ static void a_publisher_that_refuses_work_must_publish_again_if_work_still_comes
         struct books books = books_open(THREE);
         for (int i = 0; i < 30; i++)
             send_body(&books, 0, "order", CONFIRMED);
-        strike(books.play, "kill: n1, restart: 1s");
+        inject(books.play, "kill: n1, restart: 1s");
         notice_loss(books.play, books.wire);
         for (int ms = 0; ms < 12000; ms += 200) {
             note(&books, goes_on || ms < 1000 ? "refused order\n" : "");

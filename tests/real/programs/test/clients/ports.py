@@ -12,6 +12,6 @@ def greeting(host, port):
 print("ports:", *(greeting("localhost", port)["server_name"] for port in (4222, 4223, 4224)))
 advertised = greeting("127.0.0.1", 4222)["connect_urls"]
 print("advertised:", *sorted(greeting(*address.split(":"))["server_name"] for address in advertised))
-print("url:", os.environ["NATS_URL"], open("beside.txt").read())
+print("url:", os.environ["NATS_URL"], open("local.txt").read())
 open("left.txt", "w").close()
 raise SystemExit(9)
