@@ -1,5 +1,5 @@
 /* Writes the gnuplot data for the figure `failover` of `crashq plot`. It shows the outages after each fault, and the
- * phases of each change of the leader. An episode is a group of injected faults (strikes) whose outages overlap. */
+ * phases of each change of the leader. An episode is a group of injected faults whose outages overlap. */
 #include <math.h>
 
 #include "analysis/figure/lanes.h"
@@ -17,9 +17,9 @@ static const struct {
 /* An outage begins with the first request that waits, which can be on its way this long before the fault. */
 #define OUTAGE_LEAD_S 0.1
 
-/* Injected faults (strikes) whose outages overlap, so that no outage belongs to only one of them. */
+/* Injected faults whose outages overlap, so that no outage belongs to only one of them. */
 struct episode {
-    double at, next; /* its first strike; that of the next episode */
+    double at, next; /* its first injection; that of the next episode */
     double origin;   /* the time 0 of its row. NAN: it lacks the chosen fault */
     char *names;     /* "stall + crash" */
     double longest[G_N_ELEMENTS(sides)];
@@ -89,7 +89,8 @@ static bool episode_has(const struct episode *episode, const struct bar *bar)
     return bar->end > episode->at && fmin(bar->begin + OUTAGE_LEAD_S, bar->end) <= episode->next;
 }
 
-/* The first strike after `at` that comes neither right after another one, nor during an outage. The bars are sorted. */
+/* The first injection after `at` that comes neither right after another one, nor during an outage. The bars are
+ * sorted. */
 static double episode_next(const struct lanes *lanes, double at)
 {
     for (guint i = 0; i < lanes->bars->len; i++) {

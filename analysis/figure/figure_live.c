@@ -1,5 +1,5 @@
 /* Prepares the figure for a result of `crashq live`, which runs a scenario on a real broker. It shows the simulator's
- * prediction beside the measured value, with a panel for each measure and a row for each queue and variant. */
+ * prediction next to the measured value, with a panel for each measure and a row for each queue and variant. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

@@ -50,7 +50,7 @@ struct lane_row {
     bool has_stops;      /* they are thick bars, and the outages are thin ones */
 };
 
-/* The numbers of events stand in a column at the right. The name of a fault stands beside its bars if there is room,
+/* The numbers of events stand in a column at the right. The name of a fault is next to its bars if there is room,
  * and otherwise on a line of its own. */
 static enum text_place text_place(const struct lanes_drawing *shown, const struct lane_row *row, const char *text,
                                   double *ret_time)
@@ -135,7 +135,7 @@ static bool spans_look_alike(const GArray *spans, const GArray *others, double c
     return alike;
 }
 
-/* Variants share the row of a fault that struck them at the same times. */
+/* Variants share the row of a fault that hit them at the same times. */
 static void fault_rows_add(const struct lanes_drawing *shown, GArray *rows, guint index)
 {
     const struct timeline_column *column = shown->columns->pdata[index];

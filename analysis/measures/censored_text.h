@@ -7,7 +7,7 @@
 
 #define CENSORED_IN_SEED " in seed " /* between a stored reason and its seed */
 
-/* The faults that struck once, and were still active when the load ended. */
+/* The faults that occurred once, and were still active when the load ended. */
 struct faults_left {
     const struct scenario_fault *ending, *endless; /* the last to end, and the last to begin; NULL: none */
     double end_s, begin_s;                         /* of these two */

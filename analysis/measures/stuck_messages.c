@@ -70,7 +70,7 @@ static bool crawls(const struct scenario *scenario, const struct producer_record
 }
 
 /* A wait at a hindered consumer is an outage while no other one finishes a message. If this one is a bit slow, or the
- * others have worked beside it, a short wait is ordinary. */
+ * others have worked at the same time, a short wait is ordinary. */
 static void standstill_judge(const struct recorder *recorder, struct queue_traffic *traffic,
                              const struct producer_record *consumer, int64_t held_ns, int64_t now_ns)
 {

@@ -167,7 +167,8 @@ static char *marked_words(struct matrix_figure figure, size_t harm)
     return g_strconcat(aside ? "(" : "", words, aside ? ")" : "", NULL);
 }
 
-/* The gain of a plan can be an outage of the only node, so that stands beside a shorter one that is a risk. */
+/* The gain of a plan can be an outage of the only node, so that outage is shown together with a shorter one that is a
+ * risk. */
 static char *now_words(const struct matrix *matrix, const struct matrix_row *row, size_t harm)
 {
     struct matrix_figure now = matrix_worst(matrix, row, SIDE_NOW, harm);

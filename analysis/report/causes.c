@@ -250,7 +250,7 @@ static char *recent_faults_words(struct json_object *harm)
     return omits && words->len > 0 ? few_faults_words(words) : NULL;
 }
 
-/* A stall beside other faults only builds the backlog that these hit. "": there is no cause to name. */
+/* A stall combined with other faults only builds the backlog that these hit. "": there is no cause to name. */
 static char *culprits_words(struct json_object *harm)
 {
     /* Several slow resources together can also be a symptom, such as of lost frames. */

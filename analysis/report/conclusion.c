@@ -1,7 +1,7 @@
 /* Writes the answer of a comparison or a parameter sweep, from result.json alone: the reasons of the verdict, at most
  * three sentences, and the notes that limit them. An entry is one of the compared configurations.
  *
- * It recommends no entry. Settings that lose data look best in each row until the right fault strikes. */
+ * It recommends no entry. Settings that lose data look best in each row until the right fault occurs. */
 #include "analysis/report/report.h"
 
 #include "analysis/report/censored_note.h"

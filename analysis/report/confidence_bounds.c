@@ -76,7 +76,7 @@ char *bound_cell(struct json_object *variant, struct json_object *share)
     return g_strconcat(chance, lists_no_faults(variant) ? " without faults" : "", NULL);
 }
 
-/* ---- in how many runs a fault struck ---- */
+/* ---- in how many runs a fault occurred ---- */
 
 static struct json_object *fault_rarest(struct json_object *entry)
 {

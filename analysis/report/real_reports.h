@@ -12,7 +12,7 @@ struct subject;
 FROM_REAL void report_of_live_variants(struct subject *subject);
 /* For `crashq live --against`, whose JSON has only the member `live`. */
 FROM_REAL struct report *report_of_prediction(const char *json);
-/* The prediction beside the measurement; the commands that show more of wishes.directory. */
+/* The prediction next to the measurement; the commands that show more of wishes.directory. */
 FROM_REAL void prediction_add(const struct subject *subject);
 FROM_REAL void live_commands_add(const struct subject *subject);
 

@@ -20,7 +20,7 @@ char *bound_sentence_of_all(const GPtrArray *entries, const char *event);
 /* The chance of the harm that `share`, a member of the variant's `runs_with`, counts. */
 char *bound_cell(struct json_object *variant, struct json_object *share);
 
-/* States in how many runs a fault struck. If none struck, no case of the report stays passed. */
+/* States in how many runs a fault occurred. If none did, no case of the report stays passed. */
 void injected_answer_add(const struct subject *subject);
 struct drawing;
 /* Warns below a figure if its results include runs that do not count. */

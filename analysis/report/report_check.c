@@ -152,7 +152,7 @@ static void step_add(struct page_table *table, double first, double last, const 
         cell_add(table, events);
 }
 
-/* The end of a counterexample matters most. Returns the first of `count` rows that fits beside two others. */
+/* The end of a counterexample matters most. Returns the first of `count` rows that fits together with two others. */
 static guint steps_skip(guint count)
 {
     return count + 2 > TABLE_ROWS_MAX ? count + 2 - TABLE_ROWS_MAX : 0;

@@ -14,7 +14,8 @@ static bool hunt_is_swarm(const struct subject *subject)
     return field(subject->result, "marks_before_round") != NULL;
 }
 
-/* Drawn rounds always disturb the scenario's clients. That says little beside a finding, or the user's own program. */
+/* Drawn rounds always disturb the scenario's clients. That matters little if there is a finding, or if the user's own
+ * program runs. */
 static bool load_is_aside(const struct subject *subject)
 {
     return field(subject->result, "rounds") != NULL &&

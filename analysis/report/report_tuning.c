@@ -81,7 +81,7 @@ static void winner_say(const struct subject *subject, struct json_object *winner
         owned, figure, present);
 }
 
-/* Beside the goal, it tells only the harm that the winner adds or keeps. `sides` has the winner last. */
+/* Apart from the goal, it reports only the harm that the winner adds or keeps. `sides` has the winner last. */
 static void drawbacks_say(const struct subject *subject, const GPtrArray *sides, const char *path)
 {
     struct compared_entries compared = compared_entries_read(sides);

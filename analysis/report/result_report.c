@@ -343,7 +343,7 @@ static void gaps_add(const struct subject *subject)
         report_statement(report, STATEMENT_CAVEAT, "The run stopped early: %s.", stopped);
 }
 
-/* Earlier releases passed 'lost: 0' beside losses that it did not count. PASS would contradict the scorecard then. */
+/* Earlier releases passed 'lost: 0' despite losses that it did not count. PASS would contradict the scorecard then. */
 static void narrow_pass_withdraw(const struct subject *subject)
 {
     struct json_object *result = subject->result, *gap = field_item(result, "summary.not_covered", 0), *entry;

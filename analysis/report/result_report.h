@@ -101,7 +101,7 @@ void repeat_add(const struct subject *subject, GString *line);
 void next_command_add(const struct subject *subject, const char *command, const char *inside, const char *argument);
 /* The next step is the report of a real broker's finding in this folder. A trace lacks the steps of a workload. */
 void next_finding_add(struct report *report, const char *directory);
-/* Whether a program of the user is the workload beside a real broker. */
+/* Whether a program of the user is the workload of a real broker. */
 bool workload_is_command(const struct subject *subject);
 /* The reason why a search has held. After a statement about lost or undelivered messages, PASS would seem to deny it.
  * The reason then becomes a note, and the report shows no verdict. */

@@ -117,7 +117,8 @@ static enum rank topic_rank(const struct answer *answer, enum topic_id id, enum 
     return few ? RANK_FEW_MESSAGES : RANK_MESSAGES;
 }
 
-/* Whether `id` mostly repeats `told`, or is a time that vanishes beside it. What is not published is not delivered. */
+/* Whether `id` mostly repeats `told`, or is a time that is negligible compared with it. What is not published is not
+ * delivered. */
 static bool topic_is_covered(const struct answer *answer, enum topic_id id, enum topic_id told)
 {
     double amount = answer->scores[id].value.centre, other = answer->scores[told].value.centre;

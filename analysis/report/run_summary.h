@@ -33,7 +33,7 @@ char *trigger_words(struct json_object *result, const char *const *kinds);
 char *loss_event_words(struct json_object *result);
 /* Whether part of the largest such harm remained in a rerun without its faults. */
 bool harm_remains_in_rerun(struct json_object *result, const char *const *kinds);
-/* Whether the scenario stalls a consumer beside other faults, and no proof clears the stall of the harm. */
+/* Whether the scenario stalls a consumer in addition to other faults, and no proof clears the stall of the harm. */
 bool harm_was_ordered(struct json_object *result, const char *const *kinds);
 
 #endif

@@ -68,7 +68,7 @@ bool directory_has(const char *directory, const char *name);
 #define LIVE_HISTORY_FILE "history.csv"
 #define LIVE_RUN_DIRECTORY "seed-%" G_GUINT64_FORMAT
 #define MEASURED_FILE "measured.json"
-#define LIVE_NOT_JUDGED "not judged" /* the verdict of predictions beside stored measurements */
+#define LIVE_NOT_JUDGED "not judged" /* the verdict of predictions compared with stored measurements */
 
 struct compared_measure {
     const char *key, *title;
@@ -191,7 +191,7 @@ struct repro {
     char *version;  /* of the program that wrote it; NULL: unknown */
     guint64 format; /* see CRASHQ_FORMAT */
     enum repro_scheduler scheduler;
-    gboolean served; /* TIMED: with the inputs of a real program, which lie beside the file (serve_session.h) */
+    gboolean served; /* TIMED: with the inputs of a real program, which are stored next to the file (serve_session.h) */
     guint64 seed;    /* TIMED */
     gboolean seed_given;
     char *fingerprint;       /* 32 hexadecimal digits; TIMED: of the run, LISTED: of the last state */

@@ -1,5 +1,5 @@
 /* The scorecard of one configuration: loss, availability, latency and cost over its runs. It is the member `scorecard`
- * of a run, a replay, a variant and a point of a sweep. A tuning has one beside each member `harm`. */
+ * of a run, a replay, a variant and a point of a sweep. A tuning has one next to each member `harm`. */
 #ifndef CRASHQ_SCORECARD_H
 #define CRASHQ_SCORECARD_H
 

@@ -7,7 +7,7 @@
 #include "sim/scenario/text_file.h"
 
 #define NO_QUEUE "(no queue)"     /* the loader needs one */
-#define NO_QUEUE_YET "(none yet)" /* ... also beside simulated producers, where results of 5a858b3 keep the other */
+#define NO_QUEUE_YET "(none yet)" /* ... also with simulated producers, where results of 5a858b3 keep the other */
 #define TAIL_NS (10 * NS_PER_S)   /* after the guest, so that its last frames arrive */
 #define QUORUM_REPLICAS 3         /* the default of x-quorum-initial-group-size */
 

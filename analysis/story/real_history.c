@@ -1,5 +1,5 @@
 /* Loads the stored events and log files of a run on a real broker. It also selects the log lines (quotes) that are
- * shown to the user beside the events of that run.
+ * shown to the user next to the events of that run.
  *
  * All three brokers begin a line with its date and time, and name the same few things with the same words. So one
  * pattern serves them all. */

@@ -27,7 +27,7 @@ struct unit_scale unit_scale_of(enum measure_unit unit, double size);
 
 /* Whole numbers are exact, and others have four significant digits. A share below 1 never becomes 100 %. */
 char *value_words(enum measure_unit unit, double value);
-/* Six digits, for a value that stands beside a limit. */
+/* Six digits, for a value that is compared with a limit. */
 char *value_words_precise(enum measure_unit unit, double value);
 
 /* value_words() if the value is exact. Otherwise "at least 26.7 s", "at most 3 ms", "2 ms to 3 ms" or "unknown". */

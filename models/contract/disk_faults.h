@@ -19,7 +19,7 @@
 
 enum { INPUT_DISK_FAILED = 96 };
 enum { OUTPUT_EXIT = 16 };   /* the process ends. Only as the last output of INPUT_DISK_FAILED */
-enum { OUTPUT_DAMAGED = 4 }; /* beside enum output_flag. TRUNCATE: an empty log replaces the damaged one, in one step */
+enum { OUTPUT_DAMAGED = 4 }; /* an output_flag. TRUNCATE: an empty log replaces the damaged one, in one step */
 
 enum disk_observation {
     /* by the host */

@@ -9,7 +9,7 @@
 #define ENTERED_MAX 512
 #define SLOT_SHIFT 48
 #define QUEUE_BITS 16
-#define EARLY (UINT32_C(1) << 31) /* beside the sequence number of an open publish */
+#define EARLY (UINT32_C(1) << 31) /* a flag in the sequence number of an open publish */
 
 node_set followers_with(const struct step_check *check, uint64_t position)
 {

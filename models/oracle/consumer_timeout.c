@@ -55,7 +55,7 @@ static void delivery_sent(const struct judgement *judgement)
                                               .view = view_number(oracle, producer)});
 }
 
-/* If only the message returns, its consumer still has it beside the next one. */
+/* If only the message returns, its consumer still has it in addition to the next one. */
 static void delivery_timed_out(struct judgement *judgement)
 {
     struct oracle *oracle = judgement->oracle;

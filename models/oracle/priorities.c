@@ -1,5 +1,5 @@
 /* Checks the property `priority`: a queue delivers the oldest of its ready messages with the highest priority. With
- * fair priorities, returned messages come first, and an older normal message gets exactly each third turn beside the
+ * fair priorities, returned messages come first, and an older normal message gets exactly each third turn among the
  * high ones. A quorum queue always delivers returned messages first, in the order of their return. */
 #include "models/oracle/shadow_queue.h"
 

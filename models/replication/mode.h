@@ -88,7 +88,7 @@ struct mode {
 
 enum { MODE_SINGLE = 1, MODE_PASSIVE, MODE_QUORUM };
 extern const struct mode single_mode, passive_mode, quorum_mode;
-uint64_t passive_extension_units(const struct queue_config *settings); /* beside those of its mode */
+uint64_t passive_extension_units(const struct queue_config *settings); /* in addition to the units of its mode */
 
 /* The only function that changes these members. A queue whose node stops leading loses its consumers. */
 void leadership_set(struct node *node, uint16_t queue, enum lead_stage stage, uint16_t leader, uint64_t term);

@@ -2,7 +2,7 @@
  * the queue from them after a restart. quorum.h describes the records. */
 #include "models/replication/quorum_consumer_list.h"
 
-#define HEAD_RECORDS 2 /* VOTE and START, beside SENDERS */
+#define HEAD_RECORDS 2 /* VOTE and START, in addition to SENDERS */
 
 /* Records have inverted numbers, because a torn record ends in zeros. */
 static struct senders senders_inverted(struct senders senders)

@@ -1,7 +1,7 @@
 /* Lets a test of a real broker divide traced processes into simulated machines (hosts), and inject faults such as a
  * power loss into them. A host has processes, an address, a disk and a clock.
  *
- * The first traced process is the driver. It belongs to the hub, a host that no fault strikes. It starts the processes
+ * The first traced process is the driver. It belongs to the hub, a host that no fault hits. It starts the processes
  * of the hosts, and controls them with the functions below. Each call is an order: a system call that only the tracer
  * answers (host_requests.c). So they work only in traced processes, and an order takes effect before any other thread
  * runs. */

@@ -143,7 +143,8 @@ static int64_t restart_due_ns(const struct scenario_role *role, struct process_s
     return now_ns + (part->starts == 1 ? 0 : MIN(KUBERNETES_FIRST_NS << MIN(part->starts - 2, 5), KUBERNETES_MAX_NS));
 }
 
-/* The other processes of a container end with its main one, and no manager restarts a part beside its remains. */
+/* The other processes of a container end with its main one, and no manager restarts a part while some of its processes
+ * remain. */
 int64_t process_set_tend(struct process_set *process_set, int64_t now_ns)
 {
     struct process_set_state state = signal_send(process_set, 0, 0, false);

@@ -69,7 +69,7 @@ int64_t process_set_fault_ns(const struct scenario *scenario, int64_t after_ns);
 /* It borrows `program`. */
 void process_set_init(struct process_set *process_set, char *const *command, const struct scenario_program *program,
                       struct process_set_owner owner);
-/* Starts the struck parts. Returns an errno, or 0. */
+/* Starts the ended parts. Returns an errno, or 0. */
 int process_set_start(struct process_set *process_set, int64_t now_ns);
 /* Sends SIGTERM as each role asks, or SIGKILL. The parts stay down until process_set_start(). */
 void process_set_inject(struct process_set *process_set, uint32_t parts, int number);

@@ -1,6 +1,6 @@
 /* Simulates a load balancer between the clients and the broker nodes, for clients with `connect: balancer`. It gives
  * each new connection to a random node that has passed its health check, as a client sees it when many others use the
- * balancer, too. It stands beside its clients, adds no latency and never fails.
+ * balancer, too. It is located with its clients, adds no latency and never fails.
  *
  * The check follows HAProxy: a node changes its state after `fall` or `rise` equal results in a row. A check of a
  * silent node lasts for an interval, and the next one begins an interval after its end. */

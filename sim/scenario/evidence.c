@@ -93,7 +93,7 @@ static bool lacks_subject(const struct scenario *scenario, const struct profile_
     return lacks;
 }
 
-/* Each struct profile_gap that matters if these faults strike; `injected` NULL: all of them. */
+/* Each struct profile_gap that matters if these faults occur; `injected` NULL: all of them. */
 static GArray *gaps_met(const struct scenario *scenario, const struct evidence *evidence, const bool *injected,
                         unsigned unmet)
 {

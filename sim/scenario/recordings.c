@@ -181,7 +181,7 @@ static bool case_differs_in(const struct recorded_case *recorded, const char *fi
     return false;
 }
 
-/* The facts of a queue beside the recorded cases with its replication. */
+/* The facts of a queue compared with the recorded cases with its replication. */
 struct comparing {
     const struct facts *facts;
     const GPtrArray *cases;

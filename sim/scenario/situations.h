@@ -8,7 +8,7 @@
 
 #define BACKLOG_BYTES 1e9 /* less raises no alarm on a common machine */
 
-/* Bits of enum profile_situation, if these faults strike; `injected` NULL: all of them. The scenario has a profile. */
+/* Bits of enum profile_situation, if these faults occur; `injected` NULL: all of them. The scenario has a profile. */
 unsigned situations_of(const struct scenario *scenario, const bool *injected);
 /* The messages of a group in the load phase; for a closed loop, an estimate. */
 double producer_messages_planned(const struct scenario *scenario, const struct scenario_producer *producer);

@@ -13,7 +13,7 @@ static bool begins_with(const char *bytes, gsize length, const char *mark, gsize
     return length >= mark_length && memcmp(bytes, mark, mark_length) == 0;
 }
 
-/* Without a byte order mark, UTF-16 shows in the zeros beside its first letters. `low`: the index of the first one. */
+/* Without a byte order mark, UTF-16 shows in the zeros next to its first letters. `low`: the index of the first one. */
 static bool alternates_with_zeros(const char *bytes, gsize length, gsize low)
 {
     bool alternates = length >= 4 && length % 2 == 0;

@@ -17,7 +17,7 @@ const struct detector_config *client_detector_of(const struct world_shape *shape
 
 struct client_timers {  /* the heartbeats of a library. 0: as the detector itself */
     bool when_idle;     /* it sends one after a whole timeout without traffic */
-    int64_t send_ns;    /* it sends one at this interval, even beside other traffic */
+    int64_t send_ns;    /* it sends one at this interval, even if there is other traffic */
     int64_t silence_ns; /* it gives up after this time without a byte */
     int64_t check_ns;   /* ... but looks only at this interval */
 };

@@ -18,7 +18,7 @@ enum guest_input_kind {
     GUEST_GIVE_UP,     /* the node has missed the heartbeats of `wire` */
     GUEST_DECLARE,     /* the queue `value` of the scenario begins */
     GUEST_DELETE,      /* ... ends */
-    GUEST_FAULT,       /* the fault `value` of the scenario strikes */
+    GUEST_FAULT,       /* the fault `value` of the scenario occurs */
     GUEST_HEAL,        /* all faults end */
     GUEST_DEAD_LETTER, /* `node` gets INPUT_DEAD_LETTER with `frame` */
     /* From here on, `frame` is sent on `wire` */

@@ -95,7 +95,7 @@ struct oracle_client shape_member_expected(const struct client_config *config)
                                   .group = config->member.group};
 }
 
-/* Each message can begin a segment, and each note can exist beside the one that it replaces. */
+/* Each message can begin a segment, and each note can coexist with the one that it replaces. */
 uint64_t shape_notes_max(const struct scenario *scenario, uint64_t messages)
 {
     uint64_t notes = scenario->has_logs ? messages : 0;

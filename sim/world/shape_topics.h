@@ -11,7 +11,7 @@ struct topic_config shape_topic_config(const struct world_shape *shape, const st
 struct member_config shape_member_config(const struct world_shape *shape, const struct scenario_consumer *consumer,
                                          bool timed);
 struct oracle_client shape_member_expected(const struct client_config *config);
-/* The entries that a node may need for notes, beside so many messages. */
+/* The entries that a node may need for notes, in addition to so many messages. */
 uint64_t shape_notes_max(const struct scenario *scenario, uint64_t messages);
 
 /* After the clients were added: counts the members of each topic and group. */

@@ -4,7 +4,7 @@
  *   SUSPECT, TRUST   the node is told, and the connection stays open. They alternate at each end, however many
  *                    detectors watch the peer. A suspicion also ends with its end of the connection.
  *   GIVE_UP          closes the connection, and the node learns that the peer was silent.
- *   HANG_UP          closes it like any other error. A detector of the kind `heartbeat` does this beside one that
+ *   HANG_UP          closes it like any other error. A detector of the kind `heartbeat` does this along with one that
  *                    starts the wait `election.on-suspect`, because `on-disconnect` must follow it. */
 #ifndef CRASHQ_WORLD_SUSPICION_H
 #define CRASHQ_WORLD_SUSPICION_H

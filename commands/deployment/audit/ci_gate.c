@@ -8,7 +8,7 @@
 #include "analysis/result/result.h"
 #include "commands/deployment/audit/audit_state.h"
 
-/* Further bits beside those of enum harm. A harm that only `any` names counts only where it is a risk. */
+/* Bits that extend enum harm. A harm that only `any` names counts only where it is a risk. */
 enum { GATE_MISTAKES = 1 << HARMS, GATE_ANY = GATE_MISTAKES << 1 };
 
 #define CHANCE_S 20.0

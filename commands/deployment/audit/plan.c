@@ -43,7 +43,7 @@ static void steps_list(struct plan *plan, const remedy_set *applied, const struc
     g_array_sort(plan->steps, step_compare);
 }
 
-/* Strimzi cannot change the number of controllers (its issue 9429), so they stay, beside the new brokers. */
+/* Strimzi cannot change the number of controllers (its issue 9429), so they stay, alongside the new brokers. */
 static bool controllers_keep(struct setup *intended, const struct audit *audit)
 {
     const struct imported *imported = audit->input.imported;

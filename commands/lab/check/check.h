@@ -25,7 +25,7 @@ struct checked {
 
 /* Names a feature of the scenario that a search would ignore; NULL: none. */
 const char *check_unsupported(const struct world_shape *shape);
-/* Whether the run before the check has had all strikes of a fault. */
+/* Whether the run before the check has had all occurrences of a fault. */
 bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault);
 /* A fault that no search tests, so that the check can only fail or be unsure; NULL: none. */
 const struct scenario_fault *fault_preventing_pass(const struct world_shape *shape);

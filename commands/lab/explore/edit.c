@@ -1,6 +1,6 @@
-/* Applies a click on the web page of `crashq explore` to the scenario's YAML tree; rewrite.c then updates the text. A
- * strike is a fault that the page offers, such as "Kill". All variants of a scenario meet the same faults, so an edit
- * of a fault goes to each list of faults. */
+/* Applies a click on the web page of `crashq explore` to the scenario's YAML tree; rewrite.c then updates the text. In
+ * the page's protocol, a `strike` is a fault that the page offers, such as "Kill". All variants of a scenario meet the
+ * same faults, so an edit of a fault goes to each list of faults. */
 #include "commands/lab/explore/internal.h"
 
 #include <string.h>

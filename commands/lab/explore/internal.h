@@ -30,7 +30,7 @@ enum { PAGE_REQUEST_BYTES_MAX = 1 << 20, SIDES_MAX = 2, EDITS_MAX = 8 };
 /* Each text is "" if the page has left it out. */
 struct edit {
     const char *action; /* a row of `actions` in edit.c */
-    const char *name;   /* of the setting, the strike, the fault or the lesson */
+    const char *name;   /* of the setting, the offered fault, the existing fault or the lesson */
     const char *variant, *value;
     const char *target, *peer; /* such as "n1" or "consumer worker.1" */
     const char *at, *length;   /* durations as in a scenario */

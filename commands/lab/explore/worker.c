@@ -108,7 +108,7 @@ static const struct scenario *variant_named(const GPtrArray *scenarios, const ch
     return NULL;
 }
 
-/* If the order names no variants, or a removed one: the first two, or the scenario beside its only one. */
+/* If the order names no variants, or a removed one: the first two, or the scenario and its only variant. */
 static void sides_choose(struct page_work *work)
 {
     const GPtrArray *scenarios = work->scenarios;
@@ -283,7 +283,7 @@ const struct page_task *task_find(const char *name)
     return NULL;
 }
 
-/* Beside the files of the user's scenario: the standard input, and results. A foreign scenario loads only if it
+/* In addition to the files of the user's scenario: the standard input, and results. A foreign scenario loads only if it
  * names no file at all. */
 static bool file_is_permitted(const char *path, void *context)
 {

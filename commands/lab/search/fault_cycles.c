@@ -8,7 +8,7 @@
  * No round destroys data that the queues have no means to keep: no disk is wiped, and without an fsync before each
  * confirm, only one of at least three replicas loses its power.
  *
- * A workload judges the broker after each fault, so its rounds are dense: faults are short, some strike a node while it
+ * A workload judges the broker after each fault, so its rounds are dense: faults are short, some hit a node while it
  * boots, and in some seeds one node meets damaged files. A single server costs little and needs no election, so with
  * `workload: any` most seeds of NATS have only one. Each of these seeds draws one kind of crash. */
 #include "commands/lab/search/internal.h"

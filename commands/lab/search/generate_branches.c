@@ -174,7 +174,7 @@ static int64_t fault_draw(struct sketch *sketch, const struct blow *blow, uint32
     return at_ns + length_ns;
 }
 
-/* The first fault strikes at once, or when the frames and fsyncs of the moment are under way. Each further one strikes
+/* The first fault occurs at once, or when the frames and fsyncs of the moment are under way. Each further one occurs
  * with the one before, during it, or just after its end. */
 static void future_add(struct sketch *sketch, const struct step_sort *moment)
 {

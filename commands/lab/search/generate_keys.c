@@ -5,7 +5,8 @@
 
 #include "commands/lab/search/generator.h"
 
-/* Queues are named q1, q2, ..., producers p1, p2, ... Beside the controllers c1, c2, ..., consumers are w1, w2, ... */
+/* Queues are named q1, q2, ..., producers p1, p2, ... If there are controllers c1, c2, ..., consumers are w1, w2,
+ * ... */
 static struct tree_node *entries_new(const struct generator *generator, const struct key *key, uint32_t count,
                                      struct place at)
 {

@@ -166,7 +166,7 @@ static const struct theme_range copies[] = {
     {0},
 };
 
-/* Clients on the followers of a queue, with slow consumers beside fast ones. The load outlasts the faults. */
+/* Clients on the followers of a queue, with both slow and fast consumers. The load outlasts the faults. */
 static const struct theme_range relays[] = {
     {IN_SCENARIO, "model", "-"},
     {IN_SCENARIO, "duration", "<40..70>s"},

@@ -25,7 +25,7 @@ struct outcome {
     guint64 events, fingerprint;
     char *injected; /* see injected_word(); NULL: no scenario was drawn */
     bool counts;    /* for the bound */
-    bool tests;     /* all promises and expectations; a drawn scenario: a fault struck, or it lists none */
+    bool tests;     /* all promises and expectations; a drawn scenario: a fault occurred, or it lists none */
     gboolean named; /* a property or an expectation failed */
     struct hunt_checks checks;
     struct branching branching;    /* its marks are among `marks` */

@@ -195,7 +195,7 @@ static void power_losses_simplify(struct shrinking *shrinking)
         tree_free(tree);
 }
 
-/* After a power loss, the load beside the workload can wait minutes for a timeout. */
+/* After a power loss, the load that runs alongside the workload can wait minutes for a timeout. */
 static void drain_shorten(struct shrinking *shrinking)
 {
     struct tree_node *tree = tree_copy(shrinking->tree), *drain = tree_collection(TREE_MAP, tree->at);

@@ -1,5 +1,5 @@
 /* Counts the runs in which the faults of a scenario took effect. Reports compute confidence bounds from this
- * number, such as for the chance of a loss. A run counts only if each listed fault struck and the run did not stop
+ * number, such as for the chance of a loss. A run counts only if each listed fault occurred and the run did not stop
  * early. The parts of a random fault are one fault. */
 #include "commands/study/experiment/experiment.h"
 

@@ -17,7 +17,7 @@ struct loss_event loss_event_find(const struct world_shape *shape, const struct 
                                   const struct message *message);
 
 /* cause_proof.c: adds the event of the first lost message to the proof, if there is one. experiment_prove() does this
- * by itself only if several faults struck. */
+ * by itself only if several faults occurred. */
 void experiment_explain_loss(struct experiment *experiment);
 
 #endif

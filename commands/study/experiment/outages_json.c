@@ -262,7 +262,7 @@ static bool span_is_cut_short(const struct scenario *scenario, const struct faul
     return fault->ends ? !endless && variate_at(&fault->length, UINT64_MAX) > span->end_ns - span->begin_ns : endless;
 }
 
-/* The first fault that the drain ended early, unless it also struck with its full length; NULL: there is none. */
+/* The first fault that the drain ended early, unless it also occurred with its full length; NULL: there is none. */
 static const struct fault_span *span_cut_short(const struct scenario *scenario, const GArray *spans, bool endless)
 {
     for (guint i = 0; i < spans->len; i++) {

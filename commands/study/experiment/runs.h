@@ -23,7 +23,7 @@ struct breach {      /* the first violation of a property; without one, its firs
     struct mismatch mismatch;
 };
 
-/* Beside enum fault_skip: a fault of a disk has begun, and its node has not noticed it. */
+/* Extends enum fault_skip: a fault of a disk has begun, and its node has not noticed it. */
 enum { SKIP_UNREAD = SKIP_NO_DATA + 1, SKIP_UNUSED };
 
 struct fault_outcome { /* in one run */
@@ -132,7 +132,7 @@ struct run_result *experiment_run_compact(struct experiment *experiment, guint64
 void experiment_judge(struct experiment *experiment);
 
 #define JUDGED_PROMISES "promises" /* the key of the judgement on the promised properties of all runs */
-/* A list of struct judgement. If something was not tested, it has the reason also beside a failure. */
+/* A list of struct judgement. If something was not tested, it has the reason even if there is a failure. */
 GArray *experiment_judgements(const struct experiment *experiment);
 /* The exit status for that list. */
 int experiment_status(const struct experiment *experiment);

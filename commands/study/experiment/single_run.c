@@ -16,7 +16,8 @@ struct observer {
     node_set *unnoticed; /* by fault of a disk: bit per node that it has hit, and that has not noticed it yet */
 };
 
-/* A fault of a disk tests nothing until a node finds the damage or gets an error. So only this counts as a strike. */
+/* A fault of a disk tests nothing until a node finds the damage or gets an error. So only this counts as an
+ * occurrence. */
 NOT_INLINED
 static void disk_faults_notice(struct observer *observer, const struct observation *seen)
 {

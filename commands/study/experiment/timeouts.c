@@ -25,7 +25,7 @@
 #define OFF "0s"
 enum { WAITS_MAX = 6 }; /* an outage that is this many times as long as a wait has another reason */
 
-/* Beside the keys whose names end with "timeout". */
+/* In addition to the keys whose names end with "timeout". */
 static const char *const waits[] = {
     "alpha",   "acceptable-pause",    "poll",         "on-suspect",      "on-disconnect",
     "backoff", "controller-failover", "resend-after", "fall-back-after", NULL};

@@ -40,7 +40,7 @@ struct design design_of(const struct scenario *scenario);
 void design_clear(struct design *design);
 /* Of a fixed schedule in the period. 0: it has none, or begins too late. */
 guint64 fault_times(const struct scenario_fault *fault);
-/* How often a source strikes in the period, on average. */
+/* How often a source causes a fault in the period, on average. */
 double source_times(const struct failure_model *model, const struct failure_source *source);
 /* How many more messages per second the consumers could process at this time of an episode: the least of all queues
  * that have any left. */

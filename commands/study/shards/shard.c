@@ -2,7 +2,7 @@
  * is all runs of one command (study.c), and a shard is a directory with the part that one `--shard I/N` has performed:
  *
  *     shard.json      the study, and the number of this shard; the members of struct shard
- *     scenario.yaml   the scenario with every --set and --vary, beside copies of its recordings
+ *     scenario.yaml   the scenario with every --set and --vary, and copies of its recordings
  *     shard.runs      a journal of seeds (seed_journal.c). It comes last, so a shard without it is unfinished
  *
  * A merge is the study's own command, whose journal knows all runs already. Its files therefore equal those of one

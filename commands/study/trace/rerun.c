@@ -9,7 +9,7 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/tree.h"
 
-/* Only the program can repeat its run beside a real broker. No file has its command line, which can hold a password. */
+/* Only the program can repeat its run with a real broker. No file has its command line, which can hold a password. */
 static int finding_refuse(const char *directory)
 {
     int status = EXIT_HELD;

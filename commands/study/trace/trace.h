@@ -36,7 +36,7 @@ struct stored_run {
 int stored_run_open(struct stored_run *run, const char *path);
 /* The same, and changes the scenario as --set does. */
 int stored_run_change(struct stored_run *run, const char *path, const char *const *sets);
-/* Reads the history beside the reproducer of a real broker. Returns the exit status; an error was printed. */
+/* Reads the history next to the reproducer of a real broker. Returns the exit status; an error was printed. */
 int stored_run_recall(struct stored_run *run);
 /* The shape, the seed and that history. For a counterexample, the caller adds the actions and the start. */
 struct trace_source stored_run_source(struct stored_run *run);

@@ -38,7 +38,7 @@ static char *erlang_version(const char *erl)
     return g_file_get_contents(path, &version, NULL, NULL) ? g_strconcat("Erlang ", g_strstrip(version), NULL) : NULL;
 }
 
-/* Packages put a wrapper on PATH, which wants root and the system's directories. The real script is beside it. */
+/* Packages put a wrapper on PATH, which wants root and the system's directories. The real script is next to it. */
 bool rabbitmq_find(const char *directory, struct installation *installation)
 {
     g_autofree char *wrapper = program_find(directory, "rabbitmq-server"), *erl = program_find(directory, "erl");

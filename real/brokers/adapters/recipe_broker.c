@@ -20,7 +20,7 @@
 #define SHELL "/bin/sh"
 #define NOT_FOUND 127 /* the status of a shell for a missing program, and of the loader for a missing library */
 #define VERSION_PATIENCE_MS 60000
-#define QUERY_TIMEOUT "3" /* seconds. The driver strikes no fault while it waits */
+#define QUERY_TIMEOUT "3" /* seconds. The driver injects no fault while it waits */
 #define ANSWER_BYTES 300
 
 /* ---- the installation ---- */

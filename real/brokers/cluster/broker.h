@@ -128,7 +128,7 @@ struct live_broker {
     /* The process of a workload, with the history in the log. NULL: the broker has none. */
     void (*workload_run)(const struct cluster *cluster, const struct workload_plan *plan);
 
-    /* Returns a connected copy of `wanted`, or NULL. It can run beside other sessions, in another thread. */
+    /* Returns a connected copy of `wanted`, or NULL. It can run in parallel with other sessions, in another thread. */
     struct session *(*open)(const struct session *wanted, uint32_t node, int64_t timeout_ns);
     /* These two return false if the connection is lost. */
     bool (*send)(struct session *session, const struct frame *frame);

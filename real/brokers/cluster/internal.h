@@ -18,7 +18,7 @@
 #include "sim/world/event.h"
 #include "sim/world/shape.h"
 
-/* ---- user_program.c: runs the user's program beside the broker, for `crashq test --broker` ---- */
+/* ---- user_program.c: runs the user's program alongside the broker, for `crashq test --broker` ---- */
 
 /* Whether a fault can wait for this enum event_kind. */
 bool user_program_sees(uint32_t event);
@@ -132,7 +132,7 @@ int64_t machine_fsync_ns(void);
  * 0: there is none. */
 int64_t machine_trip_ns(const struct live_log *log, const struct world_shape *shape);
 
-/* ---- workload_process.c: runs a workload beside the clients ---- */
+/* ---- workload_process.c: runs a workload alongside the clients ---- */
 
 /* These do nothing if there is no workload. It begins together with the load. */
 void workload_begin(struct cluster *cluster);
@@ -238,7 +238,7 @@ struct derived_queue {
 /* `queues` has an entry for each queue. */
 void derived_observe(struct derived_queue *queues, const struct scenario *scenario, const struct observation *seen);
 void derived_record_close(struct derived_queue *queue, const struct tally_copy *copy);
-/* `nodes_hit`: a fault has struck a node or one of its links. */
+/* `nodes_hit`: a fault has hit a node or one of its links. */
 void derived_put(struct measures *measures, const struct scenario *scenario, const struct live_log *log,
                  const struct derived_queue *queues, bool nodes_hit);
 

@@ -103,7 +103,7 @@ void live_log_add(struct live_log *log, const struct history_event *event)
     record->written = true;
     if (event->observation != NULL && record->seen.kind < 64 && (log->awaited >> record->seen.kind & 1) != 0) {
         kill(log->driver, LIVE_WAKE_SIGNAL);
-        g_usleep(1); /* the fault can strike before the client acts */
+        g_usleep(1); /* the fault can occur before the client acts */
     }
 }
 

@@ -1,4 +1,4 @@
-/* Starts and stops the user's program beside a real broker, for `crashq test --broker`. This code runs in the
+/* Starts and stops the user's program with a real broker, for `crashq test --broker`. This code runs in the
  * driver, the process that also starts the nodes and applies the faults. It turns the program's traffic into events
  * that trigger faults, and reports to the calling process (struct live_note). */
 #include "real/brokers/cluster/internal.h"

@@ -1,5 +1,5 @@
-/* Runs the workload of a scenario (workload.h) beside its clients, in a process of the hub. So no fault of a link cuts
- * it off, and it sees each side of a partition. Its streams have the replicas and the `fsync` of the first queue.
+/* Runs the workload of a scenario (workload.h) alongside its clients, in a process of the hub. So no fault of a link
+ * cuts it off, and it sees each side of a partition. Its streams have the replicas and the `fsync` of the first queue.
  *
  * Transactions are also about requests that come late. So they run on the host of the first producer, and share the
  * faults of its links. */

@@ -1,4 +1,4 @@
-/* Implements `crashq live`, which runs a scenario on a real broker, and prints the simulator's prediction beside the
+/* Implements `crashq live`, which runs a scenario on a real broker, and prints the simulator's prediction next to the
  * measured results. */
 #include "analysis/measures/timeline.h"
 #include "analysis/report/report.h"

@@ -1,5 +1,5 @@
-/* Builds the report of `crashq live` from the member `live` of a result. It shows the simulator's prediction beside the
- * measurement of a real broker, for one scenario or several variants. */
+/* Builds the report of `crashq live` from the member `live` of a result. It shows the simulator's prediction next to
+ * the measurement of a real broker, for one scenario or several variants. */
 
 #include <json-c/json.h>
 
@@ -202,7 +202,7 @@ static void agreement_add(const struct subject *subject, struct json_object *ent
     report_free(own.report);
 }
 
-/* False: the entries are predictions beside stored measurements, which have no verdict and no scorecard. */
+/* False: the entries are predictions compared with stored measurements, which have no verdict and no scorecard. */
 static bool variants_conclude(const struct subject *subject, struct json_object *entries)
 {
     g_autoptr(json_object) variants = json_object_new_array();

@@ -150,8 +150,8 @@ static struct digest record_fold(struct digest running, const struct history_eve
     return digest_fold(running, digest_bytes(words, sizeof words, 0));
 }
 
-/* The targets of one strike get one time, as in the simulator. It has whole milliseconds, because a real fault comes a
- * few microseconds late. */
+/* The targets of one injection get one time, as in the simulator. It has whole milliseconds, because a real fault comes
+ * a few microseconds late. */
 static void injection_add(GArray *injections, struct history_event event)
 {
     const struct history_event *last =

@@ -106,7 +106,7 @@ enum status api_queues_get(struct call *call)
     return call_found(call, list, call->names[0] != NULL);
 }
 
-/* Exports of definitions have the type beside the arguments. */
+/* Exports of definitions have the type next to the arguments. */
 bool queue_declaration_read(struct call *call, amqp_queue_declare_t *ret_declare)
 {
     const char *type = text_of(call->body, "type", "undefined");

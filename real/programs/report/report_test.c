@@ -144,7 +144,7 @@ static double passed_maximum(struct json_object *test, const char *path)
     return maximum;
 }
 
-/* Beside a finding, harm that the program cannot prevent must not take the first line. */
+/* If there is a finding, harm that the program cannot prevent must not take the first line. */
 static void harm_answer(const struct subject *subject, struct json_object *test)
 {
     bool ranks = field_count(test, "findings") == 0;

@@ -25,7 +25,7 @@ struct child {
     guint watch;      /* 0: the reaper is gone */
     bool signalled;   /* since its start, crashq has sent it SIGTERM or SIGKILL */
     bool ended;       /* ... and without that, the command has ended */
-    bool gone;        /* none of the struck processes is left */
+    bool gone;        /* none of the signalled processes is left */
     int signal_error; /* the errno of a signal that did not reach all processes, or 0 */
     uint32_t pauses;  /* without a supervisor */
     uint32_t status;  /* after a signal, 128 + its number */

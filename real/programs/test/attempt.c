@@ -268,7 +268,7 @@ static bool answer_improves(struct json_object *answer, struct json_object *narr
            (answer_lacks_role(answer) || field_is(field_item(narrow, "problems", 0), "role", role));
 }
 
-/* Beside a real broker, the end of all roles does not show how a job was lost. So each is ended alone, first
+/* With a real broker, the end of all roles does not show how a job was lost. So each is ended alone, first
  * without the other faults, and the first plan that tells more replaces this one. Takes the answer. NULL: see
  * test_setup_run(). */
 static struct json_object *plan_narrow(struct test_setup *setup, const struct traits *traits, struct plan *plan,

@@ -3,7 +3,7 @@
  *
  * Each such run shows things that the program lacks: queues, exchanges, bindings for its messages, and messages for its
  * consumers. They are added to the setup that all runs share, until a run needs nothing more. That run gives
- * the moments at which faults can strike. */
+ * the moments at which faults can occur. */
 #include "real/programs/test/internal.h"
 
 #include "commands/deployment/audit/audit.h"
@@ -12,7 +12,7 @@
 
 #define ROUNDS_MAX 25
 #define LEARNING "240s"            /* longer than three usual heartbeat timeouts */
-#define REAL_LEARNING "60s"        /* beside a real broker, where time costs more */
+#define REAL_LEARNING "60s"        /* with a real broker, where time costs more */
 #define STARTING_NS (5 * NS_PER_S) /* a login or subscription so long after its first message belongs to the start-up */
 #define STARTING_COUNT 32          /* a program with more logins opens one for each piece of work */
 #define RHYTHM_NS NS_PER_S         /* a standard failure lets it work so long */
@@ -76,7 +76,7 @@ static void middles_add(struct traits *traits, struct json_object *times, int64_
     }
 }
 
-/* Beside a real broker, an acknowledgement is a line of the ledger. The work on a message ends with that line. */
+/* With a real broker, an acknowledgement is a line of the ledger. The work on a message ends with that line. */
 static void ends_add(struct traits *traits, struct json_object *times, int64_t from_ns)
 {
     guint count = traits->moments->len;
@@ -94,8 +94,8 @@ static void ends_add(struct traits *traits, struct json_object *times, int64_t f
     }
 }
 
-/* The program is idle from the end of a piece of work until the next message, if that comes later. Beside a real
- * broker, any bytes can be a message, so a third of the time to the next end must do. */
+/* The program is idle from the end of a piece of work until the next message, if that comes later. With a real broker,
+ * any bytes can be a message, so a third of the time to the next end must do. */
 static void idle_find(struct traits *traits, struct json_object *times, bool is_real)
 {
     struct moment idle = traits->acknowledged;

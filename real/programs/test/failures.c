@@ -149,7 +149,7 @@ char *failures_text(void)
     return g_string_free(text, FALSE);
 }
 
-/* Whether a row that strikes the roles in turn has a plan for this one. */
+/* Whether a row that hits the roles in turn has a plan for this one. */
 static bool role_suits(enum need need, const struct test_setup *setup, const struct traits *traits, uint32_t role)
 {
     const struct scenario_program *program = &setup->scenario->program;
@@ -172,7 +172,7 @@ static const char *need_unmet(enum need need, const struct test_setup *setup, co
         return traits->wants && g_str_equal(traits->usual.event, "published")
                    ? NULL
                    : "a publisher that writes 'want' to the ledger";
-    case NEEDS_OWN_WORK: /* beside a real broker, an early acknowledgement would look like a loss of the broker */
+    case NEEDS_OWN_WORK: /* with a real broker, an early acknowledgement would look like a loss of the broker */
         return setup->broker != NULL                            ? "crashq's own broker"
                : need_unmet(NEEDS_WANTS, setup, traits) != NULL ? need_unmet(NEEDS_WANTS, setup, traits)
                                                                 : need_unmet(NEEDS_WORK, setup, traits);

@@ -60,7 +60,7 @@ struct json_object *traits_survey(struct test_setup *setup);
 void traits_measure(struct traits *traits);
 
 /* ---- plan.c: the faults of one run ----
- * The plan of one run: its faults, and the setting in which they strike. A plan becomes an ordinary scenario of
+ * The plan of one run: its faults, and the setting in which they occur. A plan becomes an ordinary scenario of
  * `crashq serve`. Its faults wait for events of the program, so they hit the same step of a changed program. */
 
 #define PLAN_FAULTS_MAX 3
@@ -84,7 +84,7 @@ struct planned_fault {
     const char *keys;  /* further ones, which also give this length; NULL: `restart` or `for` */
     struct moment moment;
     uint32_t role, copy; /* of AIM_PROGRAM, from 1; 0: all */
-    uint32_t steps;      /* it strikes in so many reconnections, each time a round trip later; 0: once */
+    uint32_t steps;      /* it occurs in so many reconnections, each time a round trip later; 0: once */
 };
 
 struct plan {
@@ -118,7 +118,7 @@ struct plan plan_generate(const struct test_setup *setup, const struct traits *t
 struct plan plan_vary(const GArray *plans, uint64_t seed);
 /* Simplification number `step` of a plan. False: there are no more steps. The result can equal the plan. */
 bool plan_simplify(const struct traits *traits, const struct plan *plan, guint step, struct plan *ret_plan);
-/* Keeps only the last one of its `steps` that has struck in the run of this answer. */
+/* Keeps only the last one of its `steps` that has occurred in the run of this answer. */
 struct plan plan_last_step(const struct test_setup *setup, const struct plan *plan, struct json_object *answer);
 bool plan_equal(const struct plan *one, const struct plan *other);
 

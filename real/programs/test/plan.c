@@ -228,7 +228,7 @@ static int64_t plan_length_ns(const struct traits *traits, const struct plan *pl
     return (length_ns / NS_PER_S + 1) * NS_PER_S;
 }
 
-/* The measures of the file's faults do not exist beside other faults. */
+/* The measures of the file's faults do not exist in a run with other faults. */
 static void expectations_fit(struct tree_node *tree)
 {
     struct tree_node *expect = tree_get(tree, "expect");
@@ -245,7 +245,7 @@ static void note_forbid(struct tree_node *tree, const char *path)
         tree_put(edit_map(tree, "expect"), path, edit_value("0"));
 }
 
-/* Each step is a round trip, and the fault strikes early in it. */
+/* Each step is a round trip, and the fault occurs early in it. */
 static int64_t step_delay_ns(const struct test_setup *setup, const struct plan *plan, uint32_t step)
 {
     int64_t latency_ns = plan->latency_ns > 0 ? plan->latency_ns : (int64_t)variate_mean(&setup->scenario->latency);

@@ -1,5 +1,5 @@
 /* Generates the random sets of faults (plans) that `crashq test` tries after its fixed list of standard failures. The
- * first fault strikes at a moment of the program's work, and later ones during its recovery. The seed also orders the
+ * first fault occurs at a moment of the program's work, and later ones during its recovery. The seed also orders the
  * threads of the program.
  *
  * A program that crashq has ended gets no further fault, because it may refuse to start without its broker. */

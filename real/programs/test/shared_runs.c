@@ -1,7 +1,7 @@
 /* Lets several standard failures of `crashq test --broker` share one run, and so one boot of the broker and the
  * program.
  *
- * Such a run strikes them one after the other, and ends at the first one that does not hold. Only an answer `held`
+ * Such a run injects them one after the other, and ends at the first one that does not hold. Only an answer `held`
  * counts. Each other failure runs alone, so no finding depends on an earlier fault. The groups follow from the list of
  * the plans alone, so --jobs, --resume and shards do not change a record. */
 #include "real/programs/test/internal.h"

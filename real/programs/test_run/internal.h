@@ -70,7 +70,7 @@ void problems_add_too_busy(GArray *problems);
 const char *problems_outcome(const GArray *problems, const struct program_verdict *verdict, bool has_faults);
 /* Writes `key` and `problems`, of which there must be one. */
 void problems_json(struct json *json, const GArray *problems, const struct program_verdict *verdict, bool learns);
-/* The numbers of an answer that do not depend on the broker. Beside a real one, also `lost`. */
+/* The numbers of an answer that do not depend on the broker. With a real one, also `lost`. */
 void verdict_numbers_json(struct json *json, const struct program_verdict *verdict);
 
 /* ---- run_story.c: the timeline for the report ---- */

@@ -1,4 +1,4 @@
-/* Performs one run of `crashq test --broker`, in which the user's program runs beside a real broker, and writes the
+/* Performs one run of `crashq test --broker`, in which the user's program runs with a real broker, and writes the
  * JSON result (the answer, test_run.h). Several scenarios can share the run, one after the other; each is a turn. */
 #include "real/programs/test_run/internal.h"
 #include "real/programs/test_run/test_run.h"

@@ -14,7 +14,7 @@
  *     key            failed, undecided: the same for runs with the same kind of problem
  *     problems       failed, undecided: sentences with their remedies, that of `key` first
  *     story, files   failed, undecided: see run_story.c; the result of `serve` by the names of its files, in base64
- *     struck         whether each fault has struck
+ *     struck         whether each fault has occurred
  *     fingerprint    of the run, and of the end of the command
  *     limits         the reasons for the real pace
  *     kept_writes    --discard-writes has not worked
@@ -36,7 +36,7 @@
 #define TEST_RUN_EVENTS_MAX 400000U /* publishes, confirms, deliveries and acknowledgements in one run */
 
 /* ---- real_trial.c ----
- * If the scenario names a real broker, the command runs beside its servers. Standard input can then have a list of
+ * If the scenario names a real broker, the command runs alongside its servers. Standard input can then have a list of
  * scenarios in the member TEST_RUN_TURNS, which share one run. The same member of the answer has the answers of the
  * first ones that have held. */
 

@@ -57,7 +57,7 @@ enum symptom_cause {
     CAUSE_DROPS_MANUAL_ACK,
     CAUSE_DROPS_PERSISTENCE,
     CAUSE_DROPS_PREFETCH,
-    /* losses beside a real broker */
+    /* losses with a real broker */
     CAUSE_NO_ANSWER_AWAITED,
     CAUSE_ERROR_IGNORED,
     CAUSE_KEPT_IN_MEMORY,

@@ -139,7 +139,7 @@ struct program_verdict *verdict_new(const struct world_shape *shape, struct reco
 void verdict_recorded(struct program_verdict *verdict, const struct history_event *event);
 /* Before recorder_measures(). Unless the run is `complete`, nothing counts as lost. */
 void verdict_end(struct program_verdict *verdict, bool complete);
-/* The whole verdict beside a real broker. */
+/* The whole verdict with a real broker. */
 struct program_verdict *verdict_of_blackbox_events(const struct blackbox_run *run);
 void verdict_free(struct program_verdict *verdict);
 

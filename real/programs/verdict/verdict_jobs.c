@@ -1,4 +1,4 @@
-/* Measures the work of the program under test by its own work log (the ledger), beside any broker. A job waits from its
+/* Measures the work of the program under test by its own work log (the ledger), with any broker. A job waits from its
  * first line `want` to its first line `done`. The result is the scorecard, and the jobs that were late.
  *
  * A job does not wait for the program while a fault stops the program, or half of the nodes. With program.max-delay,

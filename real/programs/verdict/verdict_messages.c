@@ -421,7 +421,7 @@ static bool loss_is_reported(const struct program_verdict *verdict, const struct
            (verdict->follow->messages->called_ns > publish->time_ns || program_content(verdict->follow));
 }
 
-/* A transient message for an address that never had a queue, beside the real work: an event without a listener. */
+/* A transient message for an address that never had a queue, apart from the real work: an event without a listener. */
 static bool publish_is_unheard(const struct program_verdict *verdict, const struct publish *publish)
 {
     GHashTable *routed = verdict->follow->messages->routed;

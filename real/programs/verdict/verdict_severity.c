@@ -71,7 +71,7 @@ static enum side symptom_side(const struct program_verdict *verdict, enum sympto
     return symptom_rank(symptom) < G_N_ELEMENTS(ranks) ? ranks[symptom_rank(symptom)].side : BOTH;
 }
 
-/* The end of the command ends all its processes. Beside a real broker, a loss is explained from less, so any graver
+/* The end of the command ends all its processes. With a real broker, a loss is explained from less, so any graver
  * failure can be its cause. */
 static bool symptom_follows(const struct program_verdict *verdict, enum symptom symptom)
 {

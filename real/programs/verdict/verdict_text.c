@@ -1,7 +1,7 @@
 /* Decides which findings (symptoms) fail the program under test, and writes them as sentences, measures and JSON for
  * the reports of `crashq test` and `crashq serve`. The ledger is the program's own work log.
  *
- * Most symptoms fail the program only if a fault has struck; symptom_weight() has the exceptions. If the scenario has
+ * Most symptoms fail the program only if a fault has occurred; symptom_weight() has the exceptions. If the scenario has
  * an expectation about a symptom, that expectation decides instead. */
 #include <math.h>
 #include <string.h>

@@ -76,7 +76,7 @@ class Lab:
         return json.loads((out / "result.json").read_text()), {measure: statistics.median(values[measure]) for measure in values}
 
     def predict(self, case: Case) -> Optional[Tree]:
-        """None: `crashq live` refuses the case, a fault does not always strike, or the faults have no clear effect."""
+        """None: `crashq live` refuses the case, a fault does not always occur, or the faults have no clear effect."""
         with tempfile.TemporaryDirectory() as empty:
             scenario = Path(empty, "scenario.yaml")
             scenario.write_text(scenario_of(case))

@@ -10,7 +10,7 @@ virtual() {
   text=$(cat) && echo "$text" >last.yaml
   status "$1" run last.yaml "${broker[@]}" --quiet --force --out result "${@:2}"
 }
-# begins FAULT LOW HIGH TARGETS: the fault has struck these targets between these seconds
+# begins FAULT LOW HIGH TARGETS: the fault has hit these targets between these seconds
 begins() {
   awk -F, -v fault="$1" -v low="$2" -v high="$3" -v targets="$4" \
     '$2 == fault && $3 >= low && $3 <= high && $5 ~ "^(" targets ")$" { found = 1 } END { exit !found }' result/faults.csv ||

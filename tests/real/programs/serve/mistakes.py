@@ -61,7 +61,7 @@ def dead_sender():
 
 
 def web_handler():
-    """Accepts an order whose publish has failed. Its id is in a header, beside a message-id of the attempt."""
+    """Accepts an order whose publish has failed. Its id is in a header, in addition to a message-id of the attempt."""
     channel = connect()
     for order in range(6):
         if order == 2:

@@ -1,4 +1,4 @@
-# Functions for tests of programs beside the broker of a recipe. Usage: . recipes.bash BUILD_DIR
+# Functions for tests of programs with the broker of a recipe. Usage: . recipes.bash BUILD_DIR
 # shellcheck source=tests/real/programs/samples/libraries.bash
 . "$(dirname "${BASH_SOURCE[0]}")/../samples/libraries.bash"
 prepare_recipes

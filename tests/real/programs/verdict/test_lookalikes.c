@@ -1,4 +1,4 @@
-/* Histories that look like a mistake of the program, each beside one that is a mistake. */
+/* Histories that look like a mistake of the program, each paired with one that is a mistake. */
 #include "tests/real/programs/serve/fake_program.h"
 
 #define ONE_QUEUE "{queues: {q: {}}, network: {latency: 1ms}}"
