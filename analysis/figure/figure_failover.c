@@ -19,7 +19,7 @@ static const struct {
 
 /* Injected faults whose outages overlap, so that no outage belongs to only one of them. */
 struct episode {
-    double at, next; /* its first injection; that of the next episode */
+    double at, next; /* when this episode and the next episode begin */
     double origin;   /* the time 0 of its row. NAN: it lacks the chosen fault */
     char *names;     /* "stall + crash" */
     double longest[G_N_ELEMENTS(sides)];

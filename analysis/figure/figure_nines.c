@@ -1,5 +1,5 @@
 /* Draws the estimated long-term availability of a scenario with `horizon`, in nines (99.9 % is 3). Each configuration
- * has a row with its confidence interval, next to the expected availability. The layout is that of figure_tune.c. */
+ * has a row with its confidence interval, next to the expected availability. figure_tune.c uses the same layout. */
 #include <math.h>
 
 #include "analysis/figure/figure.h"

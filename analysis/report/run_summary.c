@@ -117,8 +117,8 @@ static enum rank topic_rank(const struct answer *answer, enum topic_id id, enum 
     return few ? RANK_FEW_MESSAGES : RANK_MESSAGES;
 }
 
-/* Whether `id` mostly repeats `told`, or is a time that is negligible compared with it. What is not published is not
- * delivered. */
+/* Whether the summary can omit the topic `id`, because it mostly repeats the reported topic `told` or is much shorter.
+ * For example, a publishing outage also stops delivery. */
 static bool topic_is_covered(const struct answer *answer, enum topic_id id, enum topic_id told)
 {
     double amount = answer->scores[id].value.centre, other = answer->scores[told].value.centre;

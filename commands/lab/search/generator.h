@@ -87,7 +87,8 @@ char *theme_range(const struct generator *generator, const struct key *key);
 
 /* ---- generate_constraints.c ---- */
 
-/* The range of a key given the settings so far, which the caller frees. `path` is that of `map`. NULL: left out. */
+/* Returns the range of values for a key, given the settings so far, or NULL if the key must be left out. The caller
+ * frees it. `path` identifies `map` in the scenario. */
 char *rules_range(const struct generator *generator, const struct key *key, const struct tree_node *map, uint64_t path);
 
 /* ---- generate_keys.c: add one or all of the keys that a mapping lacks; `path` is that of the mapping ---- */
