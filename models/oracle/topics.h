@@ -54,11 +54,10 @@ struct share_view {
 
 /* Only in runs: the last removal of a member that has not asked to join since. */
 struct departure {
-    uint64_t id;         /* 0: none */
-    uint32_t generation; /* from which it was removed; once `stored`, the first one without it */
-    uint16_t term;       /* of the coordinator; the low half */
-    uint8_t coordinator;
-    uint8_t stored;
+    uint64_t id;          /* 0: none */
+    uint32_t generation;  /* from which it was removed; once `stored`, the first one without it */
+    uint32_t moment : 31; /* of the removal (audit.h) */
+    uint32_t stored : 1;
 };
 
 struct member_view {
