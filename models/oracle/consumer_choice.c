@@ -11,7 +11,8 @@
 struct subscriber {
     uint32_t since; /* its number in the shadow queue */
     uint32_t held;
-    int64_t priority;
+    int32_t priority;
+    uint32_t moment; /* of its subscription, in an audit */
 };
 
 /* NULL: there is none. */
@@ -46,7 +47,9 @@ void subscribers_add(const struct hearing *hearing)
         return;
     }
     *(struct subscriber *)arena_at(arena, at) =
-        (struct subscriber){.since = ++hearing->shadow->subscribed, .priority = consumer.priority};
+        (struct subscriber){.since = ++hearing->shadow->subscribed,
+                            .priority = consumer.priority,
+                            .moment = hearing->oracle->config.audits ? audit_of(hearing->oracle)->moment : 0};
 }
 
 void subscribers_released(const struct hearing *hearing, const struct item *item)
@@ -115,7 +118,8 @@ void subscribers_delivered(const struct hearing *hearing)
 
 /* ---- priorities ---- */
 
-/* Certain only for a consumer at the leader whose window was never full, and that holds no message of another one. */
+/* Certain only for a consumer at the leader whose window was never full, and that holds no message of another one.
+ * A busy leader can still have the consumer of an earlier connection in the same slot, whose window is not known. */
 static bool has_room(const struct hearing *hearing, uint64_t name, const struct subscriber *subscriber)
 {
     const struct oracle *oracle = hearing->oracle;
@@ -125,7 +129,7 @@ static bool has_room(const struct hearing *hearing, uint64_t name, const struct 
         return false;
     const struct oracle_client *client = &client_view(oracle, slot / 2U)->config;
     const struct audit_end *end = audit_end(oracle, hearing->seen->actor, slot);
-    return end->state == END_IS_OPEN && end->blocked == 0 &&
+    return end->state == END_IS_OPEN && end->opened <= subscriber->moment && end->blocked == 0 &&
            (client->auto_ack || client->prefetch == 0 || subscriber->held < client->prefetch);
 }
 
