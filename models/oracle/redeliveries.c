@@ -92,14 +92,24 @@ static enum cause cause_find(const struct oracle *oracle, uint16_t queue, const 
     return last->fragile && changed ? CAUSE_APART : CAUSE_NONE;
 }
 
+static bool any_node_was_apart(const struct oracle *oracle, uint16_t queue, uint32_t since)
+{
+    for (uint32_t node = 0; node < oracle->config.nodes; node++)
+        if (audit_replica(oracle, queue, node)->apart > since)
+            return true;
+    return false;
+}
+
 /* A failed delivery counts towards the limit, and one that its consumer still holds does not. But a delivery can also
- * fail unseen: on its way to a follower whose consumer is gone, or in the leader while it waits for its commit. */
+ * fail unseen: on its way to a follower whose consumer is gone, or in the leader while it waits for its commit. If lost
+ * nodes count, it can also fail on its way to any of them. */
 static bool failures_fit(const struct oracle *oracle, uint16_t queue, const struct claim *last,
                          const struct claim *next, enum cause cause)
 {
     if (cause == CAUSE_FAILED)
         return next->failures > last->failures;
-    if (cause == CAUSE_APART && queue_state(oracle, queue)->config.counts_lost_nodes)
+    if (queue_state(oracle, queue)->config.counts_lost_nodes &&
+        (cause == CAUSE_APART || any_node_was_apart(oracle, queue, claims_since(last, next))))
         return true;
     bool spared = cause == CAUSE_SPARED || claim_is_open(oracle, last);
     const struct audit_queue *audited = audit_queue(oracle, queue);
