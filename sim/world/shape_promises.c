@@ -83,10 +83,21 @@ static bool is_hasty(const struct world_shape *shape, const struct scenario_prod
     return shape->purpose == SHAPE_RUN && timeout_ns > 0 && (timeout_ns - wait_ns) / ways < way_ns;
 }
 
-static void asked_add_producer(struct asked *asked, const struct scenario *scenario,
+/* The most messages that one producer of the group publishes; 0: unlimited. A check has a bound of its own. */
+static uint64_t producer_messages_max(const struct world_shape *shape, const struct scenario_producer *producer)
+{
+    uint64_t planned = producer->messages > 0 ? producer->messages : producer->trace_count;
+    if (shape_runs(shape) || producer->stage != 0)
+        return planned;
+    uint64_t bound = (uint64_t)shape->scenario->check.messages * producer_lanes(producer);
+    return planned != 0 && planned < bound ? planned : bound;
+}
+
+static void asked_add_producer(struct asked *asked, const struct world_shape *shape,
                                const struct scenario_producer *producer)
 {
-    uint64_t each = producer->messages > 0 ? producer->messages : producer->trace_count;
+    const struct scenario *scenario = shape->scenario;
+    uint64_t each = producer_messages_max(shape, producer);
     bool unlimited = each == 0 || asked->messages == UINT64_MAX;
     asked->question.producers = 1;
     asked->question.persistent &= producer->persistent;
@@ -278,12 +289,12 @@ static void queues_ask(const struct world_shape *shape, struct asked *ret_asked)
     for (uint32_t i = 0; i + shape->oracle.guests < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         if (producer->queue < scenario->queue_count) {
-            asked_add_producer(&ret_asked[producer->queue], scenario, producer);
+            asked_add_producer(&ret_asked[producer->queue], shape, producer);
             ret_asked[producer->queue].question.impatient |= is_impatient(scenario, producer, producer->queue);
             ret_asked[producer->queue].hasty |= is_hasty(shape, producer, producer->queue);
         }
         for (uint32_t further = 0; further < producer->further_count; further++) {
-            asked_add_producer(&ret_asked[producer->further[further]], scenario, producer);
+            asked_add_producer(&ret_asked[producer->further[further]], shape, producer);
             ret_asked[producer->further[further]].question.impatient |=
                 is_impatient(scenario, producer, producer->further[further]);
             ret_asked[producer->further[further]].hasty |= is_hasty(shape, producer, producer->further[further]);

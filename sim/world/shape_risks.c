@@ -19,7 +19,7 @@ bool shape_checks(const struct world_shape *shape)
     return shape->purpose != SHAPE_RUN;
 }
 
-static bool shape_runs(const struct world_shape *shape)
+bool shape_runs(const struct world_shape *shape)
 {
     return shape->purpose == SHAPE_RUN || shape->scenario->check.from == CHECK_FROM_RUN;
 }

@@ -8,6 +8,7 @@
 
 /* A check that starts with the state of a run has the faults of both. */
 bool shape_checks(const struct world_shape *shape);
+bool shape_runs(const struct world_shape *shape);
 bool shape_may_crash(const struct world_shape *shape, bool power);
 bool shape_may_have_disk_fault(const struct world_shape *shape, enum fault_disk what);
 /* The most disks that a run can lose. */

@@ -195,6 +195,20 @@ static void once_is_promised_where_the_window_holds_all_there_will_be(void **sta
     assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_NO_DUPLICATE));
 }
 
+static void the_window_of_a_check_needs_room_only_for_its_own_messages(void **state)
+{
+    (void)state;
+    struct small_scenario small;
+    small_scenario_init(&small);
+    small.consumers[0].dedupe_window = 2;
+    small.scenario.check.messages = 2;
+    assert_true(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_NO_DUPLICATE));
+    small.scenario.check.messages = 3;
+    assert_false(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_NO_DUPLICATE));
+    small.producers[0].messages = 2;
+    assert_true(properties_has(promised(&small, SHAPE_CHECK), PROPERTY_NO_DUPLICATE));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -210,6 +224,7 @@ int main(void)
         cmocka_unit_test(a_large_cluster_needs_more_time_between_its_candidates),
         cmocka_unit_test(equal_waits_before_an_election_promise_no_leader),
         cmocka_unit_test(once_is_promised_where_the_window_holds_all_there_will_be),
+        cmocka_unit_test(the_window_of_a_check_needs_room_only_for_its_own_messages),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
