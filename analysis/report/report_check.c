@@ -393,7 +393,8 @@ static void load_add(const struct subject *subject)
     if (result_outcome(subject->result) >= OUTCOME_FAILED || isnan(messages))
         return;
     report_labelled(subject->report, BLOCK_TEXT, "bounds",
-                    "at most %.0f message%s from each producer (check.messages)%s%s", messages, plural_ending(messages),
+                    "at most %.0f %smessage%s from each producer (check.messages)%s%s", messages,
+                    isnan(from_s) ? "" : "further ", plural_ending(messages),
                     field_is(subject->result, "bounds.timeouts", "0") ? ", no early timeout (check.timeouts)" : "",
                     field_is(subject->result, "bounds.faults", "0") ? ", no fault (check.faults)" : "");
     if (!isnan(from_s))

@@ -130,6 +130,7 @@ def covered_more(check, match):
 
 def bounds(check, match):
     assert int(match["messages"]) == check.bounds["messages"] and bool(match["calm"]) == (check.bounds["faults"] == 0)
+    assert bool(match["further"]) == ("from" in check.bounds and check.bounds["from"][0].isdigit())
 
 
 def start(check, _):
@@ -185,7 +186,7 @@ TEMPLATES = {
            r"(?:; (?P<runs>\d+) sample runs? agrees?|(?P<unsampled>; there were no sample runs))?",
     covered: rf"{ROUND}; (?P<states>\d+) states",
     covered_more: r"\.\.\. and (?P<reorderings>\d) actions? out of order; (?P<states>\d+) states",
-    bounds: r"at most (?P<messages>\d) messages? from each producer \(check.messages\), no early timeout \(check.timeouts\)"
+    bounds: r"at most (?P<messages>\d) (?P<further>further )?messages? from each producer \(check.messages\), no early timeout \(check.timeouts\)"
             r"(?P<calm>, no fault \(check.faults\))?",
     start: r"the state of one run at 1\.000 s \(check.from\); another seed reaches another state",
     stand_ins: r"in place of (?P<faults>.*), the check tries the kinds of faults in its bounds, at any moment\. Each node that fails counts as one fault",
