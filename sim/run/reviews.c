@@ -43,9 +43,10 @@ void reviews_disturbed(struct simulator *sim)
 static bool actor_works(const struct simulator *sim, uint32_t actor)
 {
     const struct host_slot *host = &sim->host_slots[actor];
-    if (shape_is_node(sim->shape, actor) && host->work.under_way &&
-        host->work.until_ns > ns_later(sim->now_ns, review_interval_ns(sim)))
-        return false; /* a step that began on a slow processor outlasts the fault */
+    bool single_threaded =
+        shape_is_node(sim->shape, actor) || sim->shape->client[actor - sim->shape->node_count].shares_thread;
+    if (single_threaded && host->work.under_way && host->work.until_ns > ns_later(sim->now_ns, review_interval_ns(sim)))
+        return false; /* a step or task that began on a slow processor outlasts the fault */
     return world_actor_up(sim->world, actor) && host->pauses == 0 && host->stalls == 0 && !host->silent &&
            !faults_slow_any(sim, actor) && !clocks_mislead(sim, actor);
 }
