@@ -218,7 +218,7 @@ struct passive_settings {
     uint8_t extended;                /* it has a struct extension, because one of the next three is set */
     uint8_t fences, lags, remembers; /* passive_fencing.c, passive_lag.c, passive_producers.c */
     uint8_t elects_eligible, rejoins, ring;
-    uint16_t reserved;
+    uint8_t ignores_kept, awaits_restarted;
 };
 
 enum candidacy {
@@ -281,6 +281,7 @@ struct extension {
     uint64_t complete_at;   /* 1 + the operation of its leader with which a doubted follower is complete; 0: unknown */
     uint64_t order;         /* see order_at() */
     node_set untold;        /* bit per node that must get SESSIONS */
+    node_set maybe_doubted; /* bit per node that has restarted, and has not told this one since that it is complete */
     uint8_t stops : 1;      /* the node will stop, and has an fsync before each acknowledgement */
     uint8_t boot_waits : 1; /* see fencing_boot_waits() */
     uint8_t keeps : 6;      /* fencing_keeps_leader() at the last review */
@@ -293,7 +294,7 @@ struct extension {
     struct omap sequences; /* producer -> its last message */
     struct said said[];    /* by controller, including this node */
 };
-static_assert(sizeof(struct extension) == 72, "no padding in stored structs");
+static_assert(sizeof(struct extension) == 80, "no padding in stored structs");
 
 static inline struct replica *replica_at(const struct node *node, uint32_t queue)
 {
@@ -497,6 +498,7 @@ void producers_left(struct node *node, uint16_t queue, uint64_t place, const str
 /* The next part of a copy. False: it has all producers. */
 bool producers_copy(const struct node *node, uint16_t queue, struct remote *remote, struct passive_producer *ret_part);
 void producers_copied(struct step *step, uint16_t queue, const struct passive_producer *part); /* one output */
+void producers_kept(struct step *step, uint16_t queue, const struct message *message);         /* one output */
 /* The place from which the messages of an interrupted copy must leave (passive_copy.c); 0: none. In any queue. */
 uint64_t producers_cut(const struct node *node, uint16_t queue);
 void producers_set_cut(struct step *step, uint16_t queue, uint64_t place); /* one output */

@@ -94,6 +94,15 @@ static node_set nodes_fenced(const struct node *node, const struct extension *ex
     return fenced;
 }
 
+static node_set nodes_unregistered(const struct node *node, const struct replica *replica)
+{
+    const struct extension *extension = (const struct extension *)&replica->remote[node->nodes];
+    node_set unregistered = 0;
+    for (uint16_t controller = 0; controller < node->nodes; controller++)
+        unregistered |= extension->said[controller].unmet;
+    return unregistered;
+}
+
 void fencing_count(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
@@ -110,6 +119,8 @@ void fencing_count(struct node *node, uint16_t queue)
         extension->said[node->node].unmet = unmet;
         sessions_notify(node, queue);
     }
+    if (node_gets_sessions(node) && !replica->settings.awaits_restarted)
+        extension->maybe_doubted |= replica->doubted | (nodes_unregistered(node, replica) & ~node->open);
     if (is_majority(node, nodes_present(node)))
         extension->boot_waits = 0;
     node_set before = replica->fenced;
@@ -151,6 +162,7 @@ void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struc
     if (!is_controller(node, node->node) && sessions->order != 0)
         *order_at(node, replica) = sessions->order;
     replica->doubted = (replica->doubted & ~node_bit(peer)) | (node_set)sessions->doubted << peer;
+    extension->maybe_doubted &= ~node_bit(peer);
     replica->damage.discarded = (replica->damage.discarded & ~node_bit(peer)) | (node_set)sessions->discarded << peer;
     fencing_count(node, queue);
     lead_note_caught_up(node, queue, peer);
@@ -266,15 +278,6 @@ void fencing_stop(struct node *node, uint16_t queue)
     node->log.policy = FSYNC_EACH;
     node->log.interval_ns = 0;
     replica_changed(node, queue);
-}
-
-static node_set nodes_unregistered(const struct node *node, const struct replica *replica)
-{
-    const struct extension *extension = (const struct extension *)&replica->remote[node->nodes];
-    node_set unregistered = 0;
-    for (uint16_t controller = 0; controller < node->nodes; controller++)
-        unregistered |= extension->said[controller].unmet;
-    return unregistered;
 }
 
 /* A leader waits for no follower whose fetches came from an earlier process (Partition.scala: isReplicaIsrEligible). */

@@ -143,6 +143,16 @@ void producers_copied(struct step *step, uint16_t queue, const struct passive_pr
     sequences_write(step, queue, &own);
 }
 
+/* A message that enters the leader during a copy can follow its producer's number. If the follower has this message
+ * from an earlier term, nothing enters there that would raise the number. */
+void producers_kept(struct step *step, uint16_t queue, const struct message *message)
+{
+    if (!is_published(step->node, message) || producers_cover(step->node, queue, message))
+        return;
+    uint16_t producer = (uint16_t)message->producer;
+    producers_copied(step, queue, &(struct passive_producer){producer, producer, (uint32_t)message->sequence});
+}
+
 uint64_t producers_cut(const struct node *node, uint16_t queue)
 {
     return replica_at(node, queue)->settings.remembers ? sequence_of(node, queue, PRODUCER_CUT) : 0;

@@ -5,7 +5,7 @@
 
 unsigned simulator_revision_of(const char *version)
 {
-    static const guint64 first_minor[] = {[REVISION_0_8] = 8};
+    static const guint64 first_minor[] = {[REVISION_0_8] = 8, [REVISION_0_9] = 9};
     G_STATIC_ASSERT(G_N_ELEMENTS(first_minor) == REVISION_NEWEST + 1);
     if (version == NULL)
         return REVISION_0_1;

@@ -5,7 +5,7 @@
 #define CRASHQ_SCENARIO_CORRECTIONS_H
 
 /* Each revision is named after the first release that has it. simulator_revision_of() must know all of them. */
-enum { REVISION_0_1 = 1, REVISION_0_8, REVISION_NEWEST = REVISION_0_8 };
+enum { REVISION_0_1 = 1, REVISION_0_8, REVISION_0_9, REVISION_NEWEST = REVISION_0_9 };
 
 /* The value of a correction is its revision. */
 enum correction {
@@ -23,6 +23,8 @@ enum correction {
     PRODUCERS_AWAIT_REDIRECTS = REVISION_0_8,   /* without confirms, they publish only to a node that accepts them */
     RATE_FILES_STATE_UNITS = REVISION_0_8,      /* an unclear unit is an error */
     ZONE_LISTS_KEEP_ORDER = REVISION_0_8,       /* a client's list of zones is not sorted, and can have repeats */
+    KEPT_MESSAGES_RAISE_NUMBERS = REVISION_0_9, /* see producers_kept() */
+    ELECTIONS_SKIP_RESTARTED = REVISION_0_9,    /* see elect_awaits_named() */
 };
 
 /* The revision of a release such as "0.7.0". NULL stands for the first release. */

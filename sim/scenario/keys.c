@@ -120,7 +120,8 @@ const struct key keys[] = {
      .not_drawn = ONLY_DEFAULTS, APART},
     {IN_SCENARIO, "simulator-revision", KEY_COUNT, FIELD(scenario, simulator_revision), .min = 1,
      .max = REVISION_NEWEST,
-     .line = "1 simulates as crashq 0.7.0 did, including its errors, to reproduce old numbers (default: the newest)",
+     .line = "reproduces the numbers of an earlier release, including its errors: 1 for crashq 0.7.0, 2 for 0.8.0 "
+             "(default: the newest)",
      .not_drawn = "only stored results need an earlier revision", AS_RUN},
     {IN_SCENARIO, "model", KEY_WORD, FIELD(scenario, model), .words = scenario_tables.model_words, .fallback = "broker",
      .line = "protocol of the nodes: a message broker, a replicated journal, or your own, from --model",

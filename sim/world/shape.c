@@ -215,6 +215,8 @@ struct queue_config shape_queue_config(const struct world_shape *shape, const st
         .spares_timeouts = scenario->spares_timeouts,
         .delays_retries = scenario->delays_retries,
         .counts_lost_nodes = scenario->counts_lost_nodes,
+        .ignores_kept = !scenario_has(shape->scenario, KEPT_MESSAGES_RAISE_NUMBERS),
+        .awaits_restarted = !scenario_has(shape->scenario, ELECTIONS_SKIP_RESTARTED),
         .elects_eligible = scenario->elects_eligible && scenario->fall_back_ns == 0,
         .remembered = shape->scenario->guest == NULL ? (uint16_t)scenario->remembered : 0,
         .session_ns = scenario_fences_queue(shape->scenario, scenario) ? suspicion_session_ns(shape->scenario) : 0,
