@@ -149,6 +149,15 @@ static void topics_review(struct judgement *judgement)
     members_review(judgement);
 }
 
+/* The ordinary review has cleared the oracle's excuses, such as a node's backlog. They apply to topics, too. */
+static void topics_review_excused(struct judgement judgement, uint32_t excuses)
+{
+    struct observation review = *judgement.seen;
+    review.flags |= (uint8_t)excuses;
+    judgement.seen = &review;
+    topics_review(&judgement);
+}
+
 /* Whether it is about an entry of a topic. The rules of queues do not apply to those. */
 static bool is_about_entry(const struct judgement *judgement)
 {
@@ -261,6 +270,7 @@ bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circu
         members_observed(&judgement);
         return !oracle->full;
     }
+    uint32_t excuses = oracle->excuses;
     if (is_about_entry(&judgement))
         record_leaves(&judgement);
     if (oracle->config.rules && !is_about_entry(&judgement))
@@ -273,7 +283,9 @@ bool oracle_step_topics(struct oracle *oracle, const struct circumstances *circu
         exposure_review(&judgement);
     else if (seen->kind == (enum observation_kind)OBSERVE_LOSS)
         topic_view(oracle, seen->queue)->term = 0; /* the next leader may repeat a term */
-    else if (seen->kind == OBSERVE_REVIEW || seen->kind == OBSERVE_QUIET)
+    else if (seen->kind == OBSERVE_REVIEW)
+        topics_review_excused(judgement, excuses);
+    else if (seen->kind == OBSERVE_QUIET)
         topics_review(&judgement);
     if (seen->kind == OBSERVE_QUIET || (seen->kind == OBSERVE_REVIEW && (seen->flags & REVIEW_LAST) != 0))
         partitions_end(&judgement);
