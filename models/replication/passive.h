@@ -281,7 +281,7 @@ struct extension {
     uint64_t complete_at;   /* 1 + the operation of its leader with which a doubted follower is complete; 0: unknown */
     uint64_t order;         /* see order_at() */
     node_set untold;        /* bit per node that must get SESSIONS */
-    node_set maybe_doubted; /* bit per node that has restarted, and has not told this one since that it is complete */
+    node_set crashed;       /* see crashes_note() */
     uint8_t stops : 1;      /* the node will stop, and has an fsync before each acknowledgement */
     uint8_t boot_waits : 1; /* see fencing_boot_waits() */
     uint8_t keeps : 6;      /* fencing_keeps_leader() at the last review */

@@ -89,15 +89,13 @@ static bool others_have_leader(const struct node *node, uint16_t queue)
     return false;
 }
 
-/* Kafka's controller names the first replica that is not fenced, even a silent one. The others wait for its session.
- * A restarted one that this node cannot ask may be doubted, and then neither stands nor loses its session. */
+/* Kafka's controller names the first replica that is not fenced, even a silent one. The others wait for its session. */
 bool elect_awaits_named(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
     if (!replica->settings.fences || !node_gets_sessions(node))
         return false;
-    node_set doubted = replica->doubted | extension_at(node, queue)->maybe_doubted;
-    node_set complete = replica->view.in_sync & (~doubted | fencing_barred(node, replica));
+    node_set complete = replica->view.in_sync & (~replica->doubted | fencing_barred(node, replica));
     uint16_t named = elect_next_in_turn(node, queue);
     return named != NODES_MAX && named != node->node && (complete >> named & 1) != 0;
 }

@@ -94,13 +94,17 @@ static node_set nodes_fenced(const struct node *node, const struct extension *ex
     return fenced;
 }
 
-static node_set nodes_unregistered(const struct node *node, const struct replica *replica)
+/* A process that ends before its session has crashed, and returns doubted. It tells that only to the nodes that it
+ * reaches, and the others would wait for it to stand. So they remember the crash until it has left the in-sync set. */
+static void crashes_note(const struct node *node, uint16_t queue)
 {
-    const struct extension *extension = (const struct extension *)&replica->remote[node->nodes];
-    node_set unregistered = 0;
+    const struct replica *replica = replica_at(node, queue);
+    struct extension *extension = extension_at(node, queue);
+    if (!node_gets_sessions(node) || replica->settings.awaits_restarted)
+        return;
     for (uint16_t controller = 0; controller < node->nodes; controller++)
-        unregistered |= extension->said[controller].unmet;
-    return unregistered;
+        extension->crashed |= extension->said[controller].unmet & ~extension->said[controller].missed;
+    extension->crashed &= replica->view.in_sync & ~node_bit(node->node);
 }
 
 void fencing_count(struct node *node, uint16_t queue)
@@ -119,8 +123,6 @@ void fencing_count(struct node *node, uint16_t queue)
         extension->said[node->node].unmet = unmet;
         sessions_notify(node, queue);
     }
-    if (node_gets_sessions(node) && !replica->settings.awaits_restarted)
-        extension->maybe_doubted |= replica->doubted | (nodes_unregistered(node, replica) & ~node->open);
     if (is_majority(node, nodes_present(node)))
         extension->boot_waits = 0;
     node_set before = replica->fenced;
@@ -129,6 +131,7 @@ void fencing_count(struct node *node, uint16_t queue)
         uint16_t peer = nodes_first(left);
         replica_suspected(node, queue, peer, (replica->fenced >> peer & 1) != 0);
     }
+    crashes_note(node, queue);
     replica_changed(node, queue);
 }
 
@@ -162,7 +165,8 @@ void fencing_heard(struct node *node, uint16_t queue, uint16_t peer, const struc
     if (!is_controller(node, node->node) && sessions->order != 0)
         *order_at(node, replica) = sessions->order;
     replica->doubted = (replica->doubted & ~node_bit(peer)) | (node_set)sessions->doubted << peer;
-    extension->maybe_doubted &= ~node_bit(peer);
+    if (!sessions->doubted)
+        extension->crashed &= ~node_bit(peer);
     replica->damage.discarded = (replica->damage.discarded & ~node_bit(peer)) | (node_set)sessions->discarded << peer;
     fencing_count(node, queue);
     lead_note_caught_up(node, queue, peer);
@@ -280,6 +284,15 @@ void fencing_stop(struct node *node, uint16_t queue)
     replica_changed(node, queue);
 }
 
+static node_set nodes_unregistered(const struct node *node, const struct replica *replica)
+{
+    const struct extension *extension = (const struct extension *)&replica->remote[node->nodes];
+    node_set unregistered = 0;
+    for (uint16_t controller = 0; controller < node->nodes; controller++)
+        unregistered |= extension->said[controller].unmet;
+    return unregistered;
+}
+
 /* A leader waits for no follower whose fetches came from an earlier process (Partition.scala: isReplicaIsrEligible). */
 static void verdicts_review(struct step *step, uint16_t queue)
 {
@@ -303,6 +316,7 @@ void fencing_review(struct step *step, uint16_t queue)
     struct replica *replica = replica_at(node, queue);
     struct extension *extension = extension_at(node, queue);
     sessions_arm(step, extension);
+    crashes_note(node, queue);
     if (node_gets_sessions(node))
         verdicts_review(step, queue);
     if ((replica->doubted >> node->node & 1) && doubt_is_over(replica, extension)) {
@@ -397,7 +411,9 @@ uint16_t fencing_next_leader(const struct node *node, const struct replica *repl
     node_set alive = node_gets_sessions(node) ? UINT64_MAX : nodes_present(node);
     node_set unfenced = ~replica->fenced, unnoticed = fencing_barred(node, replica) & unfenced;
     node_set present = fencing_electable(node, replica) & alive & unfenced;
-    node_set complete = (present & ~replica->doubted) | unnoticed, last = node_bit(replica->view.leader);
+    const struct extension *extension = (const struct extension *)&replica->remote[node->nodes];
+    node_set doubted = replica->doubted | (extension->crashed & ~node->open);
+    node_set complete = (present & ~doubted) | unnoticed, last = node_bit(replica->view.leader);
     const node_set ranks[] = {complete & replica->view.in_sync & ~last, complete & replica->view.in_sync,
                               complete & replica->view.eligible, present & members_fenced_last(node, replica, 1),
                               present & last};

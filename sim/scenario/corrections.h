@@ -24,7 +24,7 @@ enum correction {
     RATE_FILES_STATE_UNITS = REVISION_0_8,      /* an unclear unit is an error */
     ZONE_LISTS_KEEP_ORDER = REVISION_0_8,       /* a client's list of zones is not sorted, and can have repeats */
     KEPT_MESSAGES_RAISE_NUMBERS = REVISION_0_9, /* see producers_kept() */
-    ELECTIONS_SKIP_RESTARTED = REVISION_0_9,    /* see elect_awaits_named() */
+    ELECTIONS_SKIP_RESTARTED = REVISION_0_9,    /* see crashes_note() */
 };
 
 /* The revision of a release such as "0.7.0". NULL stands for the first release. */
