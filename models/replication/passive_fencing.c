@@ -94,8 +94,9 @@ static node_set nodes_fenced(const struct node *node, const struct extension *ex
     return fenced;
 }
 
-/* A process that ends before its session has crashed, and returns doubted. It tells that only to the nodes that it
- * reaches, and the others would wait for it to stand. So they remember the crash until it has left the in-sync set. */
+/* If a process is gone while its session lasts, it has crashed, and will return doubted. It can report its doubt only
+ * to the nodes that it reaches, and the others would wait for it to stand for election. So each node remembers the
+ * crash until that replica has left the in-sync set, or reports that it is complete. */
 static void crashes_note(const struct node *node, uint16_t queue)
 {
     const struct replica *replica = replica_at(node, queue);
