@@ -4,7 +4,7 @@ ROOT    = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 DATA_FILES = $(sort $(shell find plots scenarios -name __pycache__ -prune -o -type f -print))
 DOC_FILES  = README.md CHANGELOG.md LICENSE $(sort $(shell find docs models sim analysis commands real tests \
-	\( -name node_modules -o -name '.*' -o -path 'tests/releases/*/*' \) -prune -o -name '*.md' -print))
+	\( -name node_modules -o -name '.*' \) -prune -o -name '*.md' -print))
 # Pages link between the data and the manual, so each of the two folders has symbolic links to the entries of the other.
 entries    = $(sort $(foreach file,$(1),$(firstword $(subst /, ,$(file)))))
 SHARED     = $(DATA_FILES:%=crashq/%) $(DOC_FILES:%=doc/crashq/%)

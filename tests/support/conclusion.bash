@@ -4,7 +4,7 @@
 plain() { sed -E 's/^([A-Za-z]+):? +/\L\1 /; s/ \([0-9.]+ s\)$//; s/\.$//'; }
 
 # The number of statements of a page, its verdict, and the statements. One query reads them all, because the page is large.
-statements='(//section[@class="conclusion"]/ul/li | //p[@class="reason"])'
+statements='(//section[@class="conclusion"]/ul/li | //p[@class="reason"][not(ancestor::*[@popover])])'
 page_query="concat(count($statements), '"$'\n'"', //span[contains(@class, 'verdict')]$(printf ", '\n', ${statements}[%d]" {1..60}))"
 
 # formats_agree TERMINAL HTML MARKDOWN JUNIT

@@ -1,6 +1,7 @@
 """The pytest plugin for tests of the command line. `pytest_cases` in cli.bash loads it, and sets CRASHQ to the program under test."""
 import json
 import os
+import pathlib
 import subprocess
 
 import pytest
@@ -33,6 +34,13 @@ class Crashq:
 @pytest.fixture
 def crashq(tmp_path):
     return Crashq(tmp_path)
+
+
+@pytest.fixture(scope="session")
+def releases():
+    """The folder with the unpacked archive of each release. Tests must not change it."""
+    unpack = pathlib.Path(__file__).parents[1] / "releases/unpack"
+    return pathlib.Path(subprocess.run([unpack], check=True, stdout=subprocess.PIPE, text=True).stdout.strip())
 
 
 def pytest_terminal_summary(terminalreporter):

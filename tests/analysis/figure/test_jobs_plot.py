@@ -25,8 +25,8 @@ def test_a_report_has_the_plot_of_each_variant(crashq):
     assert "Mean time in each state" in crashq("report", "out/latest", "--as", "html").stdout
 
 
-def test_a_result_without_jobs_is_rejected(crashq):
-    done = crashq("plot", TESTS / "releases/7cddf656/results/run", "--kind", "jobs", "-o", "jobs.svg", status=2)
+def test_a_result_without_jobs_is_rejected(crashq, releases):
+    done = crashq("plot", releases / "7cddf656/results/run", "--kind", "jobs", "-o", "jobs.svg", status=2)
     assert "no times of jobs" in done.stderr
 
 

@@ -130,8 +130,8 @@ def test_csv_keeps_its_rows_and_appends_the_new_ones(crashq):
     assert values["delivery_availability"] == "1" and float(values["end_to_end_p99"]) < 1
 
 
-def test_a_result_without_jobs_prints_whole(crashq):
-    shutil.copytree(TESTS / "releases/7cddf656/results/pipeline", crashq.directory / "old")
+def test_a_result_without_jobs_prints_whole(crashq, releases):
+    shutil.copytree(releases / "7cddf656/results/pipeline", crashq.directory / "old")
     text = crashq("report", "old").stdout
     assert "end to end" in text and "median latency" in text
     assert "not measured" not in text.split("median latency")[0] and "slowest 1 %" not in text

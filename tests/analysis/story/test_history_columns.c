@@ -12,10 +12,12 @@ static void the_header_begins_with_the_released_columns(G_GNUC_UNUSED void **sta
 {
     g_autoptr(GArray) no_events = g_array_new(FALSE, FALSE, sizeof(struct event));
     g_autofree char *header = g_strdelimit(live_history_text(NULL, no_events), "\n", ',');
-    g_autoptr(GDir) releases = g_dir_open("tests/releases", 0, NULL);
+    g_autofree char *folder = NULL;
+    assert_true(g_spawn_command_line_sync("tests/releases/unpack", &folder, NULL, NULL, NULL));
+    g_autoptr(GDir) releases = g_dir_open(g_strchomp(folder), 0, NULL);
     guint compared = 0;
     for (const char *release; (release = g_dir_read_name(releases)) != NULL;) {
-        g_autofree char *path = g_build_filename("tests/releases", release, "results/real/history.csv", NULL);
+        g_autofree char *path = g_build_filename(folder, release, "results/real/history.csv", NULL);
         g_autofree char *stored = NULL;
         if (!g_file_get_contents(path, &stored, NULL, NULL))
             continue;

@@ -3,11 +3,10 @@ import collections
 import csv
 import decimal
 import io
-import pathlib
 
 import pytest
 
-RELEASE = pathlib.Path(__file__).parents[3] / "releases/7cddf656/results"
+RELEASE = "7cddf656/results"
 STATES = ["publishing", "delayed", "queued", "buffered", "claiming", "working", "calling", "retrying"]
 SCENARIO = {
     "duration": "2s", "seed": 5, "queues": {"q": {}},
@@ -72,13 +71,13 @@ def test_a_value_with_commas_stays_in_its_column(crashq):
     assert "," in table[0]["variant"] and {job["seed"] for job in table} == {"5", "6"}
 
 
-def test_a_result_of_an_earlier_release_has_jobs(crashq):
-    assert jobs(crashq, RELEASE / "run")
+def test_a_result_of_an_earlier_release_has_jobs(crashq, releases):
+    assert jobs(crashq, releases / RELEASE / "run")
 
 
 @pytest.mark.parametrize("arguments, reason", [(["run", "p.1/1", "--as", "csv"], "whole jobs"), (["run", "--all", "--as", "csv"], "whole jobs"),
                                                (["run", "--seed", 1], "needs --as csv"), (["check", "--as", "csv"], "simulated run"),
                                                (["serve", "--as", "csv"], "real")])
-def test_other_uses_are_rejected(crashq, arguments, reason):
-    done = crashq("trace", RELEASE / arguments[0], *arguments[1:], status=2)
+def test_other_uses_are_rejected(crashq, releases, arguments, reason):
+    done = crashq("trace", releases / RELEASE / arguments[0], *arguments[1:], status=2)
     assert reason in done.stderr and done.stdout == ""

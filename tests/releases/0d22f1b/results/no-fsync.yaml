@@ -1,6 +1,0 @@
-name: no fsync
-queues: {orders: {fsync: never}}
-producers: {web: {queue: orders, every: 1ms, messages: 1}}
-consumers: {worker: {queue: orders, prefetch: 1}}
-check: {messages: 1, crashes: 0, power-losses: 1, disconnects: 0}
-expect: {lost: 0}

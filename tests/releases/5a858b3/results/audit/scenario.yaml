@@ -1,9 +1,0 @@
-schema: 3
-name: one node
-seed: 1
-duration: 2s
-drain: {for: 2s}
-queues: {orders: {}}
-producers: {web: {queue: orders, every: 100ms}}
-consumers: {worker: {queue: orders}}
-expect: {lost: 0}

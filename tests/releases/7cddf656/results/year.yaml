@@ -1,7 +1,0 @@
-name: one year
-horizon: 1y
-queues: {orders: {}}
-producers: {web: {queue: orders, every: 1s}}
-consumers: {worker: {queue: orders}}
-faults: [{failures: {mtbf: 1d, mttr: 1m, kind: kill}}]
-expect: {availability: 99.999%}
