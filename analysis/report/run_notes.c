@@ -12,15 +12,6 @@
 
 #define note_add(subject, ...) report_labelled((subject)->report, BLOCK_ANSWER, "note", __VA_ARGS__)
 
-/* How to restore the narrower test of an earlier release. */
-static void upgrade_notes_add(const struct subject *subject)
-{
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(subject->result, "expectations", i)) != NULL; i++)
-        if (expectation_outcome(item) == OUTCOME_FAILED && field(item, "advice") != NULL)
-            note_add(subject, "%s.", field_text(item, "advice"))->detail = true;
-}
-
 static void disk_note_add(const struct subject *subject)
 {
     g_autofree char *load = rounded_words(MEASURE_NUMBER, field_number(subject->result, "summary.reasons.disk_load"));
@@ -96,7 +87,6 @@ void run_notes_add(const struct subject *subject)
     guint first = blocks->len, shown = 0;
     bool has_workload =
         field(result, "workload_operations") != NULL || (field(result, "real") != NULL && workload_is_command(subject));
-    upgrade_notes_add(subject);
     if (field(result, "node_slowed") != NULL)
         note_add(subject, "A node was CPU-bound, so crashq throttled it. That can change the measures, and the run may "
                           "not be reproducible.");

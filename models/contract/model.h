@@ -38,7 +38,7 @@ struct model_timer {
 };
 
 /* models/broker/broker.h describes the functions, beginning with broker_block_bytes(). block_bytes, init, step and
- * queue_view are required. Rows can list the members by position, so new members go to the end. */
+ * queue_view are required. */
 struct model {
     uint64_t (*block_bytes)(const struct broker_config *config, uint64_t messages_max);
     uint32_t (*log_slack_bytes)(uint64_t block_bytes, uint32_t queues); /* NULL: `bounded-disk` is not promised */
@@ -51,7 +51,7 @@ struct model {
     struct queue_view (*queue_view)(const struct node *node, uint16_t queue);
     bool (*was_full)(const struct node *node); /* NULL: the node is full only when its arena is */
     struct model_facts facts;
-    const char *name; /* its word for the key `model`; NULL: "unnamed-" and the number of its row */
+    const char *name;                        /* its word for the key `model` */
     const char *(*frame_name)(uint8_t kind); /* of a frame from FRAME_OWN on, for traces; NULL: "own frame" */
     void (*verify)(const struct node *node, struct node *scratch, uint64_t block_bytes); /* NULL: nothing is tested */
     struct node_usage (*usage)(const struct node *node);         /* NULL: no metrics of memory and disk */

@@ -17,7 +17,7 @@ variants:
   drop: {}
   reject:
     profile: rabbitmq-4.2
-    expect: {lost: 0, messages.rejected: 3500..5500}
+    expect: {lost: 0, messages.rejected: 3500..5500, availability.publish.max-outage: off}
   buffer:
     profile: none
-    expect: {lost: 0, messages.rejected: 0}
+    expect: {lost: 0, messages.rejected: 0, availability.publish.max-outage: off}

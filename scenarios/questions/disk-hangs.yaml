@@ -20,8 +20,8 @@ variants:
     faults:
       - {name: hang, at: 10s, slow-disk: leader of orders, factor: 100000, for: 20s}
       - {name: operator, at: 15s, kill: leader of orders, restart: 20s}
-    expect: {lost: 0, max-outage: 11s..21s, duplicated: 800..1001}
+    expect: {lost: 0, max-outage: 11s..21s, duplicated: 800..1001, queues.orders.leader_changes: off}
   quorum:
     profile: rabbitmq-4.2
     queues: {orders: {replication: quorum}}
-    expect: {lost: 0, max-outage: below 300ms}
+    expect: {lost: 0, max-outage: below 300ms, queues.orders.leader_changes: off}

@@ -17,4 +17,4 @@ variants:
   stopped: {}
   switched-off:
     faults.upgrade.how: power-off
-    expect: {lost: 0, max-outage: 30s..45s}
+    expect: {lost: 0, max-outage: 30s..45s, queues.orders.leader_changes: off}

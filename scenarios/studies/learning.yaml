@@ -20,7 +20,7 @@ variants:
     cluster.detector: &short [{kind: freshness, alpha: 34ms, action: suspect}, {timeout: 5s}]
   near-340ms:
     cluster.detector: &long [{kind: freshness, alpha: 340ms, action: suspect}, {timeout: 5s}]
-    expect: {detector.mistakes: at most 2, detector.detection_time.mean: above 300ms}
+    expect: {detector.mistakes: at most 2, detector.detection_time.mean: above 300ms, detector.mistake_recurrence: off}
   near-phi:
     cluster.detector: &phi [{kind: phi, threshold: 11, min-deviation: 1ms, action: suspect}, {timeout: 5s}]
     expect: {detector.mistake_recurrence: 60s..150s}

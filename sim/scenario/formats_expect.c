@@ -39,12 +39,11 @@ static void names_translate(struct tree_node *expect, bool windowed)
 }
 
 /* Makes a variant remove the shared expectations, except for those of a --set. */
-static void shared_remove(struct tree_node *own, const struct tree_node *shared, bool only_full_names)
+static void shared_remove(struct tree_node *own, const struct tree_node *shared)
 {
     for (guint i = 0; own && shared && i < shared->items->len; i += 2) {
         const struct tree_node *name = shared->items->pdata[i], *condition = shared->items->pdata[i + 1];
-        g_autofree char *full = measure_spelled_out(name->text, false);
-        if (tree_spelled(own, name->text) || (only_full_names && (full || g_str_equal(name->text, EXPECT_HARM_KEY))))
+        if (tree_spelled(own, name->text))
             continue;
         tree_put(own, name->text, condition->at.source != 0 ? tree_copy(condition) : tree_text(EXPECT_OFF, own->at));
     }
@@ -69,37 +68,14 @@ void format_translate_expect(struct tree_node *root, struct problems *problems)
         if (own != windowed && written && !tree_get(overlay, "expect"))
             tree_put(overlay, "expect", tree_copy(written));
         names_translate(map_under(overlay, "expect"), own);
-        shared_remove(map_under(overlay, "expect"), shared, false);
+        shared_remove(map_under(overlay, "expect"), shared);
     }
     tree_free(written);
 }
 
-/* Whether a range such as `lost: 300..500` states the result of the scenario without variants. */
-static bool describes_base(const struct tree_node *shared)
-{
-    for (guint i = 1; i < shared->items->len; i += 2) {
-        const struct tree_node *condition = shared->items->pdata[i];
-        if (condition->kind == TREE_TEXT && strstr(condition->text, "..") &&
-            g_ascii_strtod(condition->text, NULL) > 0 && !g_str_has_suffix(condition->text, "100%"))
-            return true;
-    }
-    return false;
-}
-
-/* Files without `schema` rely on both cases, such as the questions that earlier releases shipped. */
 void format_variant_expect(struct tree_node *overlay, const struct tree_node *root)
 {
-    struct tree_node *own = map_under(overlay, "expect"), *shared = map_under(root, "expect");
-    if (own && shared && (own->items->len == 0 || describes_base(shared)))
-        shared_remove(own, shared, own->items->len > 0);
-}
-
-struct tree_node *format_as_earlier(const struct tree_node *root)
-{
-    struct tree_node *copy = tree_copy(root);
-    struct problems ignored;
-    problems_init(&ignored, "");
-    format_translate_expect(copy, &ignored);
-    problems_clear(&ignored);
-    return copy;
+    struct tree_node *own = map_under(overlay, "expect");
+    if (own && own->items->len == 0)
+        shared_remove(own, map_under(root, "expect"));
 }

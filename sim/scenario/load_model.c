@@ -119,7 +119,7 @@ void damage_check(struct loading *loading, struct place at)
     if (!model->facts.finds_damage)
         problem_add(&loading->problems, at,
                     "the model '%s' does not handle a damaged log: use 'disk: wipe' with 'kill', or 'model: broker'",
-                    model->name != NULL ? model->name : "unnamed");
+                    model->name);
 }
 
 void load_model(struct loading *loading, const struct tree_node *root)

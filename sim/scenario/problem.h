@@ -21,6 +21,7 @@ struct problems {
     const GArray *varied;         /* struct place: of its paths and values; their problems do not name it */
     const char *const *sets;      /* arguments of the command line, see load.h */
     bool stored;                  /* the file has a format number, like every scenario in a result */
+    bool guesses_units;           /* it asked for the rate files of crashq 0.7.0; see formats_rates.c */
     GArray *items;       /* in the order in which they were found */
     GHashTable *notes;   /* settings that may have no effect */
 };

@@ -228,7 +228,8 @@ static char *number_text(double number)
     return g_strdup(g_ascii_formatd(text, sizeof text, number >= 100 ? "%.0f" : "%.3g", number));
 }
 
-char *rate_points_summary(const GArray *points)
+/* Such as "mean 20/s, peak 35/s". */
+static char *rate_points_summary(const GArray *points)
 {
     const struct rate_curve curve = {(struct rate_point *)(void *)points->data, points->len};
     int64_t from_ns = curve.points[0].time_ns, until_ns = curve.points[curve.count - 1].time_ns;
@@ -370,4 +371,22 @@ char *rate_file_read(const struct rate_file *file, GArray *points, GPtrArray *no
     if (problem && !g_str_has_prefix(problem, "line ")) /* it concerns the header */
         return g_strdup_printf("'%s', line %u: %s", file->name, table.rows.line - 1, problem);
     return problem ? g_strdup_printf("'%s', %s", file->name, problem) : NULL;
+}
+
+char **rate_file_labels(const struct rate_file *file)
+{
+    g_autofree char *text = NULL, *unreadable = column_file_read(file->directory, file->name, &text);
+    g_autoptr(GPtrArray) titles = g_ptr_array_new_with_free_func(cells_free);
+    struct rate_table table = {file, {.next = text, .line = 1}, .titles = titles};
+    bool found = !unreadable && header_find(&table);
+    G_GNUC_UNUSED g_auto(GStrv) names = table.names; /* frees them */
+    g_autofree char *problem = found ? rate_column_find(&table) : NULL;
+    if (!found || problem)
+        return NULL;
+    g_autoptr(GStrvBuilder) labels = g_strv_builder_new();
+    for (guint line = 0; line < titles->len; line++)
+        for (char **cell = titles->pdata[line]; cell[0] && cell[1]; cell++)
+            g_strv_builder_add(labels, cell[1]);
+    g_strv_builder_add(labels, table.names[table.rate]);
+    return g_strv_builder_end(labels);
 }

@@ -86,6 +86,7 @@ struct tree_node *source_read_scoped(const char *bytes, gsize length, const char
         format_translate_changes(root, problems);
     if (format <= FORMAT_NARROW)
         format_translate_expect(root, problems);
+    format_translate_rates(root, problems);
     source_escape(root);
     return root;
 }

@@ -16,8 +16,7 @@ void scenario_tables_set_models(const struct model *models, uint32_t count)
     scenario_tables.model_count = count;
     words[0] = '\0';
     for (uint32_t i = 0; i < count; i++) {
-        g_autofree char *unnamed = g_strdup_printf("unnamed-%u", i + 1);
-        g_autofree char *word = g_strconcat(i > 0 ? "|" : "", models[i].name ? models[i].name : unnamed, NULL);
+        g_autofree char *word = g_strconcat(i > 0 ? "|" : "", models[i].name, NULL);
         gsize length = g_strlcat(words, word, sizeof scenario_tables.model_words);
         CHECK(length < sizeof scenario_tables.model_words);
     }

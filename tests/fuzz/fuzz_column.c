@@ -39,16 +39,17 @@ static void read_as(enum column_kind kind, const uint8_t *data, size_t size)
     g_free(problem);
 }
 
-typedef char *(*rates_read)(const struct rate_file *file, GArray *points, GPtrArray *notes);
-
 /* A valid curve ascends in time, has finite rates, and never schedules a message in the past. */
-static void read_as_rates(rates_read read, const struct rate_unit *unit, const uint8_t *data, size_t size)
+static void read_as_rates(const struct rate_unit *unit, const uint8_t *data, size_t size)
 {
     struct bytes_file file = bytes_file_open(data, size);
     g_autoptr(GArray) points = g_array_new(FALSE, FALSE, sizeof(struct rate_point));
     g_autoptr(GPtrArray) notes = g_ptr_array_new_with_free_func(g_free);
-    g_autofree char *problem = read(&(struct rate_file){"/", file.path, unit ? "2" : NULL, unit}, points, notes);
+    const struct rate_file rates = {"/", file.path, unit ? "2" : NULL, unit};
+    g_autofree char *problem = rate_file_read(&rates, points, notes);
+    g_auto(GStrv) labels = rate_file_labels(&rates);
     bytes_file_close(&file);
+    CHECK(problem != NULL || labels != NULL);
     CHECK((problem == NULL) == (notes->len > 0));
     struct rate_curve curve = {(struct rate_point *)(void *)points->data, points->len};
     for (uint32_t i = 0; problem == NULL && i < curve.count; i++) {
@@ -61,9 +62,8 @@ static void read_as_rates(rates_read read, const struct rate_unit *unit, const u
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    read_as_rates(rate_file_read, NULL, data, size);
-    read_as_rates(rate_file_read, &(struct rate_unit){UNIT_STATED, .messages = 1000}, data, size);
-    read_as_rates(rate_file_read_revision_1, NULL, data, size);
+    read_as_rates(NULL, data, size);
+    read_as_rates(&(struct rate_unit){UNIT_STATED, .messages = 1000}, data, size);
     read_as(COLUMN_DURATIONS, data, size);
     read_as(COLUMN_ARRIVALS, data, size);
     return 0;

@@ -64,7 +64,7 @@ static int replay_program(const char *file, const struct replay_options *options
                                   : real_support_report_missing(file);
 }
 
-/* If no result stands before "--", the words after it are results, as in earlier releases. */
+/* If no result stands before "--", the words after it are results, whose names may begin with a dash. */
 static int replay_main(const void *parsed)
 {
     const struct replay_options *options = parsed;

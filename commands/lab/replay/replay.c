@@ -259,6 +259,7 @@ static int replay_timed(struct replay *replay, const struct scenario *scenario, 
 int replay_run(struct replay *replay, const struct repro *repro, const struct scenario *scenario, gboolean quiet)
 {
     *replay = (struct replay){.recorded = repro, .scenario = scenario};
+    repro_dropped_keys_say(repro);
     if (repro->scheduler == REPRO_TIMED)
         return replay_timed(replay, scenario, quiet);
     struct world_shape *shape = shape_new(scenario, SHAPE_CHECK);

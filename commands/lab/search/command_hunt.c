@@ -436,8 +436,7 @@ static int hunt_file(const struct hunt_options *options)
     return status;
 }
 
-/* A first scenario shows whether the fixed keys are valid, and has their name and seed. Another release draws other
- * scenarios, so it cannot continue this hunt. */
+/* A first scenario shows whether the fixed keys are valid, and has their name and seed. */
 static int hunt_swarm(const struct hunt_options *options, const struct swarm *swarm)
 {
     const struct request *request = &options->request;
@@ -459,7 +458,7 @@ static int hunt_swarm(const struct hunt_options *options, const struct swarm *sw
                         .from = request_seed(request, sample)};
     g_autofree char *fixed = tree_inline(swarm->fixed), *drawn = scenario_explain(sample, 0);
     g_autofree char *subject =
-        g_strdup_printf("swarm " CRASHQ_VERSION " %" G_GUINT64_FORMAT " %s%s", hunt.check_every, fixed, drawn);
+        g_strdup_printf("swarm %" G_GUINT64_FORMAT " %s%s", hunt.check_every, fixed, drawn);
     scenario_free(sample);
     return hunt_start(&hunt, subject);
 }

@@ -48,14 +48,14 @@ struct hunt {
     const struct swarm *swarm;       /* NULL without it */
     char digest[33];                 /* of the scenario, or of the fixed keys */
     struct risk *risk;               /* with --swarm, it has no queues */
-    struct injected_faults injected; /* lacks the seeds that an earlier release ran */
-    guint64 testing;                 /* of these, the seeds that tested all promises and expectations */
-    char *untested;                  /* if none did: the reason, once the search has ended */
-    guint64 from, runs;              /* first seed; finished runs */
-    bool unfinished;                 /* it still runs, or a signal has ended it */
-    GArray *groups;                  /* struct group */
-    GArray *excused;                 /* struct group, with a known defect's name as its cause */
-    struct fix *fix;                 /* NULL: none was sought */
+    struct injected_faults injected;
+    guint64 testing;    /* of these, the seeds that tested all promises and expectations */
+    char *untested;     /* if none did: the reason, once the search has ended */
+    guint64 from, runs; /* first seed; finished runs */
+    bool unfinished;    /* it still runs, or a signal has ended it */
+    GArray *groups;     /* struct group */
+    GArray *excused;    /* struct group, with a known defect's name as its cause */
+    struct fix *fix;    /* NULL: none was sought */
     struct hunt_checks checks;
     struct hunt_branches branches;
     guint64 fingerprint; /* with --swarm: of the events of all runs */

@@ -11,7 +11,6 @@
 #include "commands/lab/search/internal.h"
 #include "commands/study/folder/folder.h"
 #include "models/base/host_guard.h"
-#include "sim/scenario/formats.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/world/models.h"
@@ -168,14 +167,7 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     json_open(json, "at_risk", '{');
     json_unsigned(json, "runs", risk->runs);
     json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
-    json_unsigned(json, "runs_not_covered", risk->runs_not_covered);
-    if (scenario != NULL && risk->runs_not_covered > 0) {
-        json_open(json, "expectations", '[');
-        for (uint32_t i = 0; i < scenario->expectation_count; i++)
-            if (scenario->expectations[i].list == EXPECT_VALUE)
-                json_string(json, NULL, scenario->expectations[i].text);
-        json_close(json, ']');
-    }
+    json_unsigned(json, "runs_not_covered", 0); /* a released field */
     json_open(json, "runs_with_harm", '{');
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         json_unsigned(json, harm_kinds[kind].key, risk->runs_with_harm[kind]);
@@ -377,7 +369,6 @@ static gboolean groups_read(const struct hunt *hunt, struct json_object *list, c
     return TRUE;
 }
 
-/* Earlier releases wrote no marks. */
 static gboolean marks_read(const struct hunt *hunt, struct json_object *tree, const char *key, struct guide_mark *ret)
 {
     for (guint mark = 0; mark < MARK_COUNT; mark++) {
@@ -390,7 +381,6 @@ static gboolean marks_read(const struct hunt *hunt, struct json_object *tree, co
     return TRUE;
 }
 
-/* Earlier releases did not count these, so the counts have their own number of runs. */
 static gboolean risk_read(struct risk *risk, struct json_object *tree)
 {
     if (field(tree, "at_risk.runs") == NULL)
@@ -402,11 +392,9 @@ static gboolean risk_read(struct risk *risk, struct json_object *tree)
             return FALSE;
     }
     struct json_object *harms = field(tree, "at_risk.runs_with_harm");
-    for (size_t kind = 0; harms != NULL && kind < HARM_KINDS; kind++)
-        if (field(harms, harm_kinds[kind].key) != NULL && /* an earlier release knew fewer kinds */
-            !number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
+    for (size_t kind = 0; kind < HARM_KINDS; kind++)
+        if (!number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
             return FALSE;
-    field_whole(tree, "at_risk.runs_not_covered", 0, G_MAXUINT64, &risk->runs_not_covered);
     return number_read(tree, "at_risk.runs", &risk->runs) &&
            number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);
 }
@@ -424,32 +412,10 @@ static gboolean swarm_read(struct hunt *hunt, struct json_object *tree)
            field_whole(tree, "branches.events", 0, G_MAXINT64, &hunt->branches.events);
 }
 
-/* The digest covers all defaults, so each new key changes it. For another release, its scenario.yaml decides. Its
- * seeds that passed only by the narrow meaning of a short name must not count for the plain one. */
-static gboolean other_release_continues(const struct hunt *hunt, struct json_object *tree)
-{
-    if (hunt->swarm != NULL || hunt_is_real(hunt) || field_is(tree, "crashq", CRASHQ_VERSION) ||
-        field(tree, "digest") == NULL || !field_is(tree, "scenario", hunt->name))
-        return FALSE;
-    g_autofree char *path = g_build_filename(hunt->directory, "scenario.yaml", NULL);
-    g_autoptr(GPtrArray) problems = NULL;
-    bool io_error;
-    struct scenario *stored = scenario_load_variant(path, hunt->request->input.only, NULL, &problems, &io_error);
-    if (stored == NULL)
-        return FALSE;
-    struct scenario asked = *hunt->shape->scenario;
-    bool alike = stored_json_format(tree) <= FORMAT_NARROW && !(field_number(tree, "at_risk.runs_not_covered") > 0);
-    asked.tree = alike ? format_as_earlier(asked.tree) : tree_copy(asked.tree);
-    g_autofree char *theirs = resume_scenario_digest(stored), *ours = resume_scenario_digest(&asked);
-    tree_free(asked.tree);
-    scenario_free(stored);
-    return g_str_equal(theirs, ours);
-}
-
 static gboolean state_take(struct hunt *hunt, struct json_object *tree)
 {
-    if ((!field_is(tree, "digest", hunt->digest) && !other_release_continues(hunt, tree)) ||
-        !number_read(tree, "seed", &hunt->from) || !field_whole(tree, "runs", 0, G_MAXINT64, &hunt->runs))
+    if (!field_is(tree, "digest", hunt->digest) || !number_read(tree, "seed", &hunt->from) ||
+        !field_whole(tree, "runs", 0, G_MAXINT64, &hunt->runs))
         return FALSE;
     if (!injected_read(tree, hunt_faults(hunt), &hunt->injected) || hunt->injected.runs > hunt->runs ||
         (hunt->injected.runs > 0 && !field_whole(tree, "runs_testing_all", 0, hunt->injected.runs, &hunt->testing)))
@@ -478,9 +444,16 @@ gboolean hunt_read(struct hunt *hunt, int *ret_status)
         *ret_status = EXIT_USAGE;
         return FALSE;
     }
-    const char *version = field_text(tree, "crashq");
+    if (!field_is(tree, "crashq", CRASHQ_VERSION)) {
+        cli_say(stderr,
+                "crashq: crashq %s wrote %s, and a seed can give other events in each release. Resume with that "
+                "version, or start a new hunt with another --out\n",
+                field_text(tree, "crashq"), hunt->directory);
+        *ret_status = EXIT_USAGE;
+        return FALSE;
+    }
     guint64 asked = hunt->from;
-    bool foreign = !g_str_equal(version, CRASHQ_VERSION), taken = state_take(hunt, tree);
+    bool taken = state_take(hunt, tree);
     if (taken && hunt->request->seeds.seed_given && hunt->from != asked) {
         cli_say(stderr,
                 "crashq: the hunt in %s began with seed %" G_GUINT64_FORMAT ": resume it without --seed, or start a "
@@ -489,20 +462,9 @@ gboolean hunt_read(struct hunt *hunt, int *ret_status)
         *ret_status = EXIT_USAGE;
         return FALSE;
     }
-    if (taken && foreign)
-        cli_say(stderr, "crashq: crashq %s began this hunt. Its seeds still count, but may end differently today\n",
-                version);
     if (taken)
         return TRUE;
-    if (foreign && hunt->swarm != NULL)
-        cli_say(
-            stderr,
-            "crashq: crashq %s wrote %s, and each release generates its own scenarios. Resume with that version, or "
-            "start a new hunt without --resume\n",
-            version, hunt->directory);
-    else
-        cli_say(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n",
-                hunt->directory);
+    cli_say(stderr, "crashq: %s is not a hunt of this scenario: start a new one without --resume\n", hunt->directory);
     *ret_status = EXIT_USAGE;
     return FALSE;
 }

@@ -58,7 +58,7 @@ void expectations_json(struct json *json, const struct experiment *experiment)
         json_string(json, "got", result->actual);
         if (result->gap != NULL)
             json_string(json, "why", result->gap);
-        if (result->gap != NULL || result->advice != NULL)
+        if (result->verdict != OUTCOME_HELD)
             json_string(json, "advice", result->advice != NULL && *result->advice != '\0' ? result->advice + 2 : NULL);
         if (result->expectation->over == EXPECT_MEAN || result->pooled)
             json_number(json, "half_width", result->half_width);

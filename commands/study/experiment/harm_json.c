@@ -106,6 +106,6 @@ void harm_json(struct json *json, const struct experiment *experiment)
     }
     json_close(json, '}');
     censored_json(json, experiment);
-    json_open(json, "not_covered", '['); /* only earlier releases have entries */
+    json_open(json, "not_covered", '['); /* a released field */
     json_close(json, ']');
 }

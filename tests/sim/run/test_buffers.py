@@ -1,7 +1,4 @@
-"""Situations in which a fixed buffer would decide the result. Each expected value is calculated from the scenario alone.
-
-Revision 1 of the simulator has such buffers, so each case also shows that revision 1 misses the value.
-"""
+"""Situations in which a fixed buffer would decide the result. Each expected value is calculated from the scenario alone."""
 import statistics
 
 import pytest
@@ -125,8 +122,6 @@ producers: {p: {queue: q, zone: a, every: 1ms}}
 def test_the_scenario_decides(crashq, scenario, measure, low, high, runs):
     values, _ = measured(crashq, scenario, runs=runs)
     assert low <= statistics.mean(values[measure]) <= high
-    values, _ = measured(crashq, scenario, "--set", "simulator-revision=1", runs=runs)
-    assert not low <= statistics.mean(values[measure]) <= high
 
 
 def test_a_backlog_loses_as_much_as_in_a_log_that_is_never_trimmed(crashq):

@@ -104,5 +104,5 @@ def test_larger_sizes_move_no_row(crashq, number):
 
 
 def test_the_law_fails_with_fixed_sizes(crashq):
-    revision_1 = ["--set", "simulator-revision=1"]
-    assert any(moved_rows(crashq, random_scenario(number), revision_1)[0] for number in range(SCENARIOS))
+    small = ["--set", "cluster.sizes={operations: 4096, window: 256, log-slack: 64KiB}"]
+    assert any(moved_rows(crashq, random_scenario(number), small)[0] for number in range(SCENARIOS))

@@ -8,7 +8,6 @@ import pytest
 
 CASES = pathlib.Path(__file__).parent / "cases"
 SEEDS = range(100 if os.environ.get("FULL_SIZE") else 8)
-OLD = "simulator-revision=1"
 ANY_VERDICT = (0, 1, 3)
 
 
@@ -24,7 +23,6 @@ def run(crashq, scenario, *settings, runs=1, status=ANY_VERDICT):
 
 def test_the_messages_of_the_first_ten_seconds_miss_their_deadline(crashq):
     assert run(crashq, "deadline", status=0)["messages"]["missing"] == 100
-    assert run(crashq, "deadline", OLD)["messages"]["missing"] == 0
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -50,15 +48,6 @@ def test_a_paused_producer_gives_up_its_overdue_messages_when_it_resumes(crashq)
     assert run(crashq, "deadline", faults, "cluster.verify=true")["messages"]["missing"] == 50
 
 
-def test_the_model_checker_explores_the_same_deadlines_in_each_revision(crashq):
-    def states(*more):
-        crashq("check", CASES / "deadline.yaml", "--force", "--set=expect={}", "--set=faults=[]", "--set=consumers={}",
-               "--set=check={messages: 2, timeouts: 1, reorderings: 0, kills: 0, power-offs: 0, disconnects: 0}", *more, status=ANY_VERDICT)
-        return crashq.result()["states"]
-
-    assert states() == states(f"--set={OLD}")
-
-
 def test_attempts_that_survive_an_outage_get_a_note(crashq):
     result = run(crashq, "attempts", status=1)
     assert result["unused_attempts"] == {"producer": "p", "outage": pytest.approx(30, abs=1)}
@@ -81,7 +70,6 @@ def test_a_comparison_names_the_variant_whose_attempts_never_acted(crashq):
 
 def test_two_of_three_workers_are_in_the_zone_that_is_listed_first(crashq):
     assert run(crashq, "zone-order")["throughput"]["consumed"] == pytest.approx(20, abs=0.2)
-    assert run(crashq, "zone-order", OLD)["throughput"]["consumed"] == pytest.approx(10, abs=0.2)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -106,7 +94,6 @@ def test_an_active_queue_drops_a_fifth_of_its_messages(crashq):
     assert result["messages"]["dropped"] == pytest.approx(80, abs=24)  # three standard deviations
     assert result["messages"]["duplicated"] == 0
     assert "one replica's copy" not in result["output"]
-    assert run(crashq, "reject-active", OLD)["messages"]["dropped"] == 0
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
@@ -137,7 +124,6 @@ def test_a_stage_does_not_lose_a_job_whose_rejection_was_lost(crashq):
 
 def test_a_publisher_without_confirms_keeps_its_first_result(crashq):
     assert run(crashq, "loss-without-fault", runs=5, status=0)["scorecard"]["lost"]["worst"] == 0
-    assert run(crashq, "loss-without-fault", OLD)["messages"]["lost_total"] == 1
 
 
 QUEUES = ["none", "passive", "quorum", "active"]

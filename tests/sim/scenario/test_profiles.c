@@ -93,37 +93,6 @@ static void a_version_has_the_nearest_profile(G_GNUC_UNUSED void **state)
     assert_null(profile_of_version("Other", "4.2"));
 }
 
-static void a_revision_keeps_its_rows_after_a_correction(G_GNUC_UNUSED void **state)
-{
-    struct profile_row old = {.until = 1}, corrected = {.since = 2};
-    assert_true(profile_has_row(&profile_kafka, &old, 1));
-    assert_false(profile_has_row(&profile_kafka, &corrected, 1));
-    assert_false(profile_has_row(&profile_kafka, &old, 2));
-    assert_true(profile_has_row(&profile_kafka, &corrected, 2));
-}
-
-static void rows_append(GString *text, const struct profile *const *profiles, const char *list, uint32_t revision)
-{
-    g_auto(GStrv) names = g_strsplit(list, " ", -1);
-    for (char **name = names; *name; name++) {
-        const struct profile *profile = profile_find(profiles, *name);
-        for (const struct profile_row *row = profile->rows; row->path; row++)
-            if (profile_has_row(profile, row, revision))
-                g_string_append_printf(text, "%s %u %s %s\n", *name, row->scope, row->path, row->value);
-    }
-}
-
-/* Stored results depend on them. profile.h tells how to correct a row. */
-static void the_values_of_revision_1_never_change(G_GNUC_UNUSED void **state)
-{
-    g_autoptr(GString) text = g_string_new(NULL);
-    rows_append(text, broker_profiles,
-                "rabbitmq-3.10 rabbitmq-3.13 rabbitmq-4.2 rabbitmq-4.3 nats-jetstream kafka lavinmq", 1);
-    rows_append(text, client_profiles, "pika java amqplib celery librabbitmq nats kafka", 1);
-    g_autofree char *digest = g_compute_checksum_for_string(G_CHECKSUM_MD5, text->str, -1);
-    assert_string_equal(digest, "f1524ff851f10d983b3bb4d6db4edef0");
-}
-
 static void mistakes_have_a_place_and_a_remedy(G_GNUC_UNUSED void **state)
 {
     assert_problems("profile: rabbitmq-3.12\n" SMALLEST,
@@ -180,8 +149,6 @@ int main(void)
         cmocka_unit_test(a_key_changes_a_detector_and_another_kind_replaces_it),
         cmocka_unit_test(every_combination_explains_itself_without_a_note),
         cmocka_unit_test(a_version_has_the_nearest_profile),
-        cmocka_unit_test(a_revision_keeps_its_rows_after_a_correction),
-        cmocka_unit_test(the_values_of_revision_1_never_change),
         cmocka_unit_test(mistakes_have_a_place_and_a_remedy),
         cmocka_unit_test(a_setting_has_the_name_and_unit_of_its_broker),
     };

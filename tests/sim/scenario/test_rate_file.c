@@ -8,7 +8,7 @@
 #include "sim/scenario/rate_file.h"
 #include "tests/fuzz/bytes_file.h"
 
-/* Returns the problem, or the notes. With OLD_READER=1, the tests show what crashq 0.7.0 got wrong. */
+/* Returns the problem, or the notes. */
 static char *file_read(const char *text, const char *unit_text, const char *column, GArray *points)
 {
     struct rate_unit unit;
@@ -18,7 +18,7 @@ static char *file_read(const char *text, const char *unit_text, const char *colu
     struct bytes_file bytes = bytes_file_open((const uint8_t *)text, strlen(text));
     const struct rate_file file = {"/", bytes.path, column, unit_text ? &unit : NULL};
     g_autoptr(GPtrArray) notes = g_ptr_array_new_with_free_func(g_free);
-    problem = (g_getenv("OLD_READER") ? rate_file_read_revision_1 : rate_file_read)(&file, points, notes);
+    problem = rate_file_read(&file, points, notes);
     bytes_file_close(&bytes);
     g_ptr_array_add(notes, NULL);
     g_array_set_size(points, problem ? 0 : points->len);

@@ -1,4 +1,4 @@
-"""The files in rates/ mean 20 messages a second, except late-start.csv. crashq 0.7.0 misread or rejected all but control.csv."""
+"""The files in rates/ mean 20 messages a second, except late-start.csv."""
 import csv
 import json
 import pathlib
@@ -69,21 +69,6 @@ def test_the_unit_can_vary(crashq):
 def test_a_unit_without_a_file_is_noted(crashq):
     said = crashq("validate", "load.yaml", "--set", "producers.p.rate=1/s", "--set", "producers.p.rate-unit=1/min").stderr
     assert "'rate-unit' has no effect" in said
-
-
-@pytest.mark.parametrize("name, old", [
-    ("label", "e7349d05b8f57d6f29ab7dd84e3af24d"),
-    ("thousands", "e7349d05b8f57d6f29ab7dd84e3af24d"),
-    ("times60", "93835840f1c1a954a824541362250e7f"),
-    ("counts", "259545df91db469c99916fd457d3ef5e"),
-])
-def test_a_result_of_0_7_0_replays_with_its_misreading(crashq, name, old):
-    scenario = (crashq.directory / "load.yaml").read_text().split("\n", 1)[1]  # results store no comments
-    scenario = scenario.replace("10m", "3s").replace("control.csv", f"{name}.csv")
-    crashq.write("repro.yaml", {"crashq": "0.7.0", "schema": 4, "scheduler": "timed", "seed": 1, "fingerprint": old, "scenario": scenario})
-    assert json.loads(crashq("replay", "repro.yaml", "--json", status=(0, 1, 3)).stdout)["identical"]
-    crashq("run", "load.yaml", *SHORT, f"--set=producers.p.rate={name}.csv", "--set=simulator-revision=1", status=(0, 1, 3))
-    assert crashq.result()["fingerprint"] == old
 
 
 @pytest.mark.parametrize("column, values, suspected", [

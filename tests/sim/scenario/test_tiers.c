@@ -28,7 +28,7 @@ static void profile_add(GPtrArray *found, const struct profile *profile)
     };
     for (const struct profile_row *row = profile->rows; row->path != NULL; row++)
         for (enum key_place place = 0; place < KEY_PLACES; place++)
-            if ((row->scope & scopes[place]) != 0 && profile_has_row(profile, row, PROFILE_REVISION))
+            if ((row->scope & scopes[place]) != 0 && profile_has_row(profile, row))
                 path_add(found, place, row->path);
 }
 

@@ -61,21 +61,6 @@
   why: This version confirms a classic queue's messages without an fsync, so a confirm takes only the round trip.
   expect: {latency.confirm.p50: 2ms +- 5%}
 
-- key: profile-revision
-  value: 1
-  setup: [no-consumer]
-  given: {profile: kafka-4}
-  why: Revision 2 added the producer's linger of 5 ms. Without it, a confirm takes only the round trip.
-  expect: {latency.confirm.p50: 2ms +- 5%}
-
-- key: simulator-revision
-  value: 1
-  setup: [no-consumer, patient-clients, no-limit-in-flight, no-drain]
-  given: {network.latency: 80ms, producers.p.every: 500us | 200us}
-  why: crashq 0.7.0 allowed 256 frames in flight, or 1,600 per second with a round trip of 160 ms. The tolerance is as for
-    cluster.sizes.window.
-  expect: {throughput.confirmed: 1360..1800}
-
 - key: model
   value: journal
   setup: [distant, no-consumer, no-limit-in-flight]
