@@ -7,6 +7,7 @@
 #include "analysis/report/reasons.h"
 #include "analysis/report/result_report.h"
 #include "analysis/report/run_summary.h"
+#include "analysis/report/stored_excerpts.h"
 #include "analysis/result/result.h"
 #include "analysis/story/story.h"
 

@@ -38,22 +38,27 @@ static char *writer_words(struct json_object *result)
                          g_ascii_strtoull(field_text(result, "written_by.format"), NULL, 10));
 }
 
-/* Whether the replay reports a stored verdict, although this release evaluates the same events differently. */
-static bool verdict_has_changed(struct json_object *result)
+/* Whether the release that wrote the result evaluated the same events differently. */
+static bool verdict_has_changed(struct json_object *result, const char *before, const char *now)
 {
-    return field(result, "current_verdict") != NULL &&
-           !field_is(result, "current_verdict", field_text(result, "verdict"));
+    if (!field_is(result, "identical", "true") || !field_is(result, "reproduced", "true") ||
+        field_is(result, "written_by.version", field_text(result, "crashq")))
+        return false;
+    if (field(result, "stored_verdict") != NULL)
+        return !field_is(result, "stored_verdict", field_text(result, "verdict"));
+    return !g_str_equal(before, now);
 }
 
-static void changed_verdict_add(const struct subject *subject, const char *before, const char *now, bool failed)
+/* A reproducer without its result has no verdict. */
+static void changed_verdict_add(const struct subject *subject, const char *before, const char *now)
 {
     struct json_object *result = subject->result;
-    enum outcome_kind current = verdict_outcome(field_text(result, "current_verdict"));
-    report_add(subject->report, BLOCK_ANSWER, "Reproduced%s%s, with identical events.", failed ? ": " : "",
-               failed ? before : "");
-    report_add(subject->report, BLOCK_ANSWER, "For the same events, crashq %s gives %s (%s).",
-               field_text(result, "crashq"), outcome_rows[current].shown,
-               current == OUTCOME_UNTESTED ? "running its scenario.yaml shows why" : now);
+    g_autofree char *writer = writer_words(result);
+    const char *stored = outcome_rows[verdict_outcome(field_text(result, "stored_verdict"))].shown;
+    report_add(subject->report, BLOCK_ANSWER, "Reproduced, with identical events, for which crashq %s gives %s (%s).",
+               field_text(result, "crashq"), outcome_rows[result_outcome(result)].shown, now);
+    report_add(subject->report, BLOCK_ANSWER, "The verdict of %s was %s (%s).", writer,
+               field(result, "stored_verdict") != NULL ? stored : "not stored", before);
 }
 
 static void change_add(const struct subject *subject)
@@ -93,8 +98,8 @@ static void outcome_add(const struct subject *subject)
         field(result, "replayed.property") != NULL && !field_is(result, "violated", "true") ? AS_FINDING : "";
     if (field(result, "other_broker") != NULL) {
         other_broker_add(subject, before, now, failed);
-    } else if (verdict_has_changed(result)) {
-        changed_verdict_add(subject, before, now, failed);
+    } else if (verdict_has_changed(result, before, now)) {
+        changed_verdict_add(subject, before, now);
     } else if (!field_is(result, "reproduced", "true")) {
         g_autofree char *why = actions_words(field_text(result, "stopped"));
         report_add(report, BLOCK_ANSWER, "NOT reproduced: before: %s; now: %s.", before, stopped ? why : now);
@@ -122,10 +127,6 @@ static void outcome_add(const struct subject *subject)
 static char *reason_words(const struct subject *subject)
 {
     struct json_object *result = subject->result;
-    if (verdict_has_changed(result)) {
-        g_autofree char *writer = writer_words(result);
-        return g_strdup_printf("according to %s, which wrote this result", writer);
-    }
     if (field(result, "original_verdict") != NULL)
         return g_strdup("for the whole result, of which this is one part; 'crashq report' says why");
     char *reason = verdict_reason(result);
@@ -210,10 +211,6 @@ static void run_add(const struct subject *subject)
         subject->wishes.replayer->run(subject, "");
     if (!field_is(field_item(result, "broken", 0), "violation", "true"))
         report_details_from(subject->report, first);
-    if (verdict_has_changed(result))
-        report_labelled(subject->report, BLOCK_TEXT, "note",
-                        "These are the numbers of crashq %s. 'crashq report' shows the stored ones.",
-                        field_text(result, "crashq"));
     if (field(result, "ended_early") != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "note", "The run stopped at " EVENT_MOMENT ": %s.",
                         field_number(result, "ended_early.time"), field_text(result, "ended_early.reason"));

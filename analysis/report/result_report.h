@@ -4,8 +4,9 @@
  * The command that makes a result passes the text of its result.json, and `crashq report` passes its directory. So
  * each fact that the terminal shows must be in result.json. Only figures and details may need the other files.
  *
- * Every number comes from the stored files. Only stories and the player simulate again, and they appear only if the
- * fingerprint equals the stored one. A report never names its directory, so equal results give equal bytes. */
+ * Every number comes from the stored files. Only diagrams, the player and excerpts that are not stored simulate
+ * again, and they appear only if the fingerprint equals the stored one. A report never names its directory, so equal
+ * results give equal bytes. */
 #ifndef CRASHQ_REPORT_RESULT_REPORT_H
 #define CRASHQ_REPORT_RESULT_REPORT_H
 

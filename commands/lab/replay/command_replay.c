@@ -43,6 +43,8 @@ static int replay_file(const char *file, const struct replay_options *options)
         original_read(&replay);
         status = replay_rank(&replay)->status;
         g_autofree char *json = replay_json(&replay);
+        if (!replay_identical(&replay))
+            new_run_say(run.repro, !options->json);
         if (options->json)
             cli_print(json);
         else
@@ -85,8 +87,8 @@ static const char about[] =
     "Reruns the repro.yaml saved by 'crashq run' or 'crashq check', and reports whether the same failure occurs.\n"
     "RESULT is that file or its directory. For a comparison, pass one variant's subdirectory.\n"
     "\n"
-    "A result from another release is rerun with the installed simulator. If a counterexample's actions no longer\n"
-    "apply, replay searches for a new counterexample within the same bounds.\n"
+    "A result from another release is rerun and judged by the installed release. If the events differ, the first\n"
+    "line says so. If a counterexample's actions no longer apply, replay searches again within the same bounds.\n"
     "\n"
     "A result from a real broker starts that broker again. Use --broker or --broker-dir to try the same scenario\n"
     "and seed on another broker or version; only the new run then determines the exit code.\n"
@@ -94,7 +96,8 @@ static const char about[] =
     "With COMMAND, it runs your program again under the faults of a finding from 'crashq test'.\n"
     "Only the new run then determines the exit code.\n"
     "\n"
-    "Exits with the original run's code. If the outcome differs, it exits with 1 after a failure, and 3 otherwise.";
+    "Exits with the original run's code, or with today's verdict if another release stored the result. If the\n"
+    "outcome differs, it exits with 1 after a failure, and 3 otherwise.";
 
 #define OPTIONS struct replay_options
 static const struct option_row rows[] = {

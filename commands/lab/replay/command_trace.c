@@ -31,7 +31,7 @@ struct trace_request {
     bool listed; /* a counterexample: the time is the number of the action */
     enum trace_format format;
     struct trace_filter filter;
-    guint64 events; /* printed so far */
+    bool is_compared; /* the reader knows whether its events are the stored ones */
 };
 
 /* ---- the command line ---- */
@@ -179,15 +179,51 @@ static void quotes_print(const struct trace_source *source, int64_t from_ns, int
     }
 }
 
+static void event_hold(void *events, const struct event *event)
+{
+    g_array_append_val((GArray *)events, *event);
+}
+
+static void fingerprint_compare(const struct trace_request *request, const char *fingerprint)
+{
+    if (!g_str_equal(request->repro->fingerprint, fingerprint))
+        new_run_say(request->repro, request->format == TRACE_TEXT);
+}
+
+/* Only the end of a run shows whether it is the stored one, but a text must say so in its first line. So a text waits
+ * for that end. All events could exhaust the memory, and following a message changes the last state of a
+ * counterexample, so in these cases a separate run comes first. Returns as trace_play(). */
+static char *trace_play_compared(const struct trace_request *request, const struct trace_source *source,
+                                 struct trace_listener listener)
+{
+    struct repetition first = {0};
+    if (request->listed || (request->format == TRACE_TEXT && request->options->all)) {
+        g_free(repetition_run(&first, source));
+        fingerprint_compare(request, first.fingerprint);
+        return trace_play(source, &request->filter, &listener);
+    }
+    g_autoptr(GArray) held = g_array_new(FALSE, FALSE, sizeof(struct event));
+    struct trace_listener own = listener;
+    if (request->format == TRACE_TEXT)
+        own = (struct trace_listener){.event = event_hold, .context = held};
+    own.ret_fingerprint = first.fingerprint;
+    char *failure = trace_play(source, &request->filter, &own);
+    fingerprint_compare(request, first.fingerprint);
+    for (guint i = 0; i < held->len; i++)
+        listener.event(listener.context, &g_array_index(held, struct event, i));
+    return failure;
+}
+
 static int trace_source_print(const struct trace_request *request, const struct trace_source *source)
 {
     struct printer printer = {.output = trace_output_new(stdout, request->shape, request->format, request->listed)};
     const char *result = request->options->files->pdata[0];
     bool arrows = request->format == TRACE_SVG || request->format == TRACE_PERFETTO;
-    g_autofree char *failure =
-        trace_play(source, &request->filter,
-                   &(struct trace_listener){
-                       .event = printer_event, .transfer = arrows ? printer_transfer : NULL, .context = &printer});
+    struct trace_listener listener = {
+        .event = printer_event, .transfer = arrows ? printer_transfer : NULL, .context = &printer};
+    g_autofree char *failure = request->is_compared || source->recorded != NULL
+                                   ? trace_play(source, &request->filter, &listener)
+                                   : trace_play_compared(request, source, listener);
     bool complete = trace_output_end(printer.output);
     if (source->history != NULL && request->format == TRACE_TEXT && printer.events > 0)
         quotes_print(source, printer.first_ns, request->filter.scope == TRACE_CLUSTER ? NS_NEVER : printer.last_ns);
@@ -244,12 +280,15 @@ static int trace_stored(struct trace_request *request)
     return actions != NULL ? trace_counterexample(request, actions, repro->actions->len, repro->property) : EXIT_USAGE;
 }
 
-/* This trace is simulated, so the reader must learn if it is not the run that another release has stored. */
+/* The reader also learns whether the failure that another release has stored still occurs. */
 static int trace_foreign(struct trace_request *request)
 {
     struct replay replay;
     int status = replay_run(&replay, request->repro, request->scenario, FALSE);
     if (status == EXIT_HELD) {
+        if (!replay_identical(&replay))
+            new_run_say(request->repro, request->format == TRACE_TEXT);
+        request->is_compared = true;
         replay_change_say(&replay);
         if (replay.outdated == NULL)
             status = trace_stored(request);

@@ -4,6 +4,7 @@
 
 #include "analysis/jobs/jobs.h"
 #include "commands/cli/cli.h"
+#include "commands/lab/replay/replay.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
@@ -78,7 +79,7 @@ static void run_print(struct world_shape *shape, const char *variant, guint64 se
     recorder_free(repetition.recorder);
     if (repro != NULL && repro->seed == seed && repro->fingerprint != NULL &&
         !g_str_equal(repro->fingerprint, repetition.fingerprint))
-        cli_say(stderr, "crashq: this release simulates %s differently, so these are not the stored jobs\n", variant);
+        new_run_say(repro, false);
 }
 
 /* ---- all runs ---- */

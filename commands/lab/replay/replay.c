@@ -309,7 +309,7 @@ bool replay_has_other_broker(const struct replay *replay)
     return g_strcmp0(broker, recorded) != 0 && g_strcmp0(build, recorded) != 0;
 }
 
-bool replay_repeats_other_release(const struct replay *replay)
+static bool replay_repeats_other_release(const struct replay *replay)
 {
     return repro_is_foreign(replay->recorded) && replay->experiment != NULL && replay->stopped == NULL &&
            replay_identical(replay) && !replay_has_other_broker(replay);

@@ -77,9 +77,8 @@ bool replay_same(const struct replay *replay);      /* outcome */
 bool replay_identical(const struct replay *replay); /* events */
 /* Whether the reproducer names another broker, version or runtime, or only one of the two runs is real. */
 bool replay_has_other_broker(const struct replay *replay);
-/* Whether another release wrote the reproducer of a run, and simulated the same events. */
-bool replay_repeats_other_release(const struct replay *replay);
-bool replay_reproduced(const struct replay *replay); /* that, or the same outcome */
+/* Whether it has the same outcome, or the events of a run that another release may have judged differently. */
+bool replay_reproduced(const struct replay *replay);
 /* Whether another release wrote the reproducer, and simulated other events. */
 bool replay_changed(const struct replay *replay);
 
@@ -90,6 +89,9 @@ const struct outcome_row *replay_rank(const struct replay *replay);
 char *replay_json(const struct replay *replay);
 /* If another release had other events or another outcome, says so on standard error. */
 void replay_change_say(const struct replay *replay);
+/* Says that the events differ from the reproducer's. `is_text`: as a line of standard output, which must be its first.
+ * Any other format is read by programs, so the line goes to standard error. */
+void new_run_say(const struct repro *repro, bool is_text);
 
 /* ---- real/programs/test/row_replay.c; NULL in a build without that folder ---- */
 

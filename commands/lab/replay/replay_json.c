@@ -4,9 +4,11 @@
 #include "analysis/result/json.h"
 #include "analysis/story/story.h"
 #include "analysis/text/assertion.h"
+#include "commands/cli/cli.h"
 #include "commands/lab/replay/replay.h"
 #include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
+#include "sim/scenario/tables.h"
 
 static GArray *replay_judgements(const struct replay *replay)
 {
@@ -20,9 +22,8 @@ static GArray *replay_judgements(const struct replay *replay)
     return list;
 }
 
-/* The verdict of this release. A result can fail in its mean, or lack a test in another seed. And it can have tested
- * what one seed cannot. */
-static enum outcome_kind current_outcome(const struct replay *replay)
+/* A result can fail in its mean, or lack a test in another seed. And it can have tested what one seed cannot. */
+static enum outcome_kind replay_outcome(const struct replay *replay)
 {
     g_autoptr(GArray) judged = replay_judgements(replay);
     enum outcome_kind own = judgements_rank(judged)->outcome;
@@ -33,25 +34,9 @@ static enum outcome_kind current_outcome(const struct replay *replay)
     return completes ? OUTCOME_HELD : outcome_worst(own, replay->original);
 }
 
-/* A reproducer without its result shows only whether the run failed. Its property may have been a permitted one. */
-static enum outcome_kind stored_outcome(const struct replay *replay)
-{
-    if (replay->original != OUTCOME_SKIPPED)
-        return replay->original;
-    const struct experiment *experiment = replay->experiment;
-    const struct run_result *run = experiment->results->pdata[0];
-    struct property_set failing = properties_without(
-        properties_or(experiment->shape->promised, run_violated(experiment, run)), run_findings(experiment, run));
-    if (replay->recorded->expectation != NULL ||
-        properties_any(properties_and(failing, properties_named(replay->recorded->property))))
-        return OUTCOME_FAILED;
-    return current_outcome(replay) == OUTCOME_FAILED ? OUTCOME_HELD : current_outcome(replay);
-}
-
 const struct outcome_row *replay_rank(const struct replay *replay)
 {
-    bool is_stored = replay_repeats_other_release(replay) && current_outcome(replay) != OUTCOME_BUG;
-    return &outcome_rows[is_stored ? stored_outcome(replay) : current_outcome(replay)];
+    return &outcome_rows[replay_outcome(replay)];
 }
 
 static void json_outcome(struct json *json, const char *key, const char *property, const char *expectation,
@@ -161,7 +146,9 @@ char *replay_json(const struct replay *replay)
     json_string(&json, "verdict", replay_rank(replay)->verdict);
     json_string(&json, "vacuous", untested ? judgements_untested(judged) : NULL);
     json_string(&json, "original_verdict", inherits ? replay_rank(replay)->verdict : NULL);
-    json_string(&json, "current_verdict", outcome_rows[current_outcome(replay)].verdict);
+    json_string(&json, "current_verdict", replay_rank(replay)->verdict); /* a released field */
+    json_string(&json, "stored_verdict",
+                replay->original != OUTCOME_SKIPPED ? outcome_rows[replay->original].verdict : NULL);
     json_string(&json, "reproducer", recorded->file);
     json_string(&json, "scheduler", recorded->scheduler == REPRO_TIMED ? "timed" : "listed");
     json_bool(&json, "reproduced", replay_reproduced(replay));
@@ -197,4 +184,20 @@ void replay_change_say(const struct replay *replay)
             cli_say(stderr, "crashq: %s\n", block->text);
     }
     report_free(report);
+}
+
+void new_run_say(const struct repro *repro, bool is_text)
+{
+    g_autofree char *name = g_path_get_basename(repro->file), *directory = g_path_get_dirname(repro->file);
+    g_autofree char *options = scenario_tables_model_options();
+    g_autofree char *path = g_build_filename(*directory == '-' ? "." : "", directory, NULL);
+    bool has_result = g_str_equal(name, "repro.yaml") && directory_has(directory, "result.json");
+    g_autoptr(GString) command = g_string_new("crashq report");
+    command_add(command, "", has_result ? path : "RESULT");
+    g_autofree char *line = g_strconcat(
+        "This is a new run, with different events. For the stored numbers, use: ", command->str, options, NULL);
+    if (is_text)
+        cli_print_line("%s", line);
+    else
+        cli_say(stderr, "crashq: %s\n", line);
 }

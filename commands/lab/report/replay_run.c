@@ -1,6 +1,6 @@
-/* Adds the animation and the event tables to a report. A result stores no events, so this file simulates the
- * stored run again, and uses it only if its hash (fingerprint) equals the stored one. A run on a real broker has its
- * events in history.csv. */
+/* Adds the animation and the event tables to a report. The tables come from excerpts.json. For the pictures, and
+ * for a result without that file, this simulates the stored run again, and uses it only if its hash (fingerprint)
+ * equals the stored one. A run on a real broker has its events in history.csv. */
 #include "commands/lab/report/report.h"
 
 #include <math.h>
@@ -108,7 +108,33 @@ static bool violation_is_stored(const struct subject *subject, struct property_s
     return false;
 }
 
-static bool stored_replay(const struct subject *subject, struct stored_run *run, const char *of)
+static bool tables_are_equal(const struct page_table *one, const struct page_table *other)
+{
+    bool equal = one->cells->len == other->cells->len;
+    for (guint i = 0; equal && i < one->cells->len; i++)
+        equal = g_str_equal(one->cells->pdata[i], other->cells->pdata[i]);
+    return equal;
+}
+
+/* The stored excerpts begin at block `first`. Each gets a diagram if today's simulation has the same lines. */
+static void diagrams_add(const struct subject *subject, const struct scenario *scenario, guint first)
+{
+    struct subject fresh = *subject;
+    fresh.report = report_new();
+    excerpts_simulate(&fresh, scenario);
+    for (guint i = 0; i < fresh.report->blocks->len && first + i < subject->report->blocks->len; i++) {
+        struct page_block *drawn = fresh.report->blocks->pdata[i], *stored = subject->report->blocks->pdata[first + i];
+        if (drawn->kind != BLOCK_TABLE || stored->kind != BLOCK_TABLE ||
+            !tables_are_equal(&drawn->table, &stored->table))
+            continue;
+        stored->table.diagram = g_steal_pointer(&drawn->table.diagram);
+        stored->table.narrow_diagram = g_steal_pointer(&drawn->table.narrow_diagram);
+    }
+    report_free(fresh.report);
+}
+
+/* `first` is the first block of the stored excerpts, or else the next block of the report. */
+static bool stored_replay(const struct subject *subject, struct stored_run *run, guint first, const char *of)
 {
     struct trace_source source = stored_run_source(run);
     struct replay replay = {.recorder = recorder_new(run->scenario, run->shape->node_count, run->shape->client_count),
@@ -117,10 +143,11 @@ static bool stored_replay(const struct subject *subject, struct stored_run *run,
     replay.animation = animation_new(subject, run->shape, replay.recorder);
     bool same = replay_record(&replay, subject, &source);
     bool lost = field_number(subject->result, "messages.lost") > 0;
-    guint blocks = subject->report->blocks->len;
-    bool tells = same && subject->wishes.stories;
+    bool has_excerpts = subject->report->blocks->len > first, tells = same && subject->wishes.stories && !has_excerpts;
+    if (same && has_excerpts && subject->wishes.figures)
+        diagrams_add(subject, run->scenario, first);
     bool loss_told = tells && failure_stories_add(subject, run->scenario, of);
-    bool told = subject->report->blocks->len > blocks;
+    bool told = subject->report->blocks->len > first;
     if (tells && (lost ? !loss_told : !told && violation_is_stored(subject, replay.violated))) {
         report_add(subject->report, BLOCK_SECTION, "The first %s%s", lost ? "lost message" : "violated guarantee", of)
             ->detail = lost;
@@ -164,10 +191,15 @@ static void report_replay_run(const struct subject *subject, const char *of)
         report_replay_real(subject, of);
         return;
     }
+    guint first = subject->report->blocks->len;
+    bool has_excerpts = subject->wishes.stories && stored_excerpts_add(subject, of);
+    bool needs_cause = lost && *of != '\0' && field(subject->result, "summary.proof") == NULL;
+    if (has_excerpts && !subject->wishes.slider && !subject->wishes.figures && !needs_cause)
+        return;
     struct stored_run run;
-    bool usable = reproducer_open(&run, subject, REPRO_TIMED), told = usable && stored_replay(subject, &run, of);
+    bool usable = reproducer_open(&run, subject, REPRO_TIMED), told = usable && stored_replay(subject, &run, first, of);
     g_clear_pointer(&run.shape, shape_free); /* the search for the cause builds its own */
-    if (told && lost && *of != '\0' && field(subject->result, "summary.proof") == NULL && run.scenario->guest == NULL)
+    if (told && needs_cause && run.scenario->guest == NULL)
         report_replay_loss_cause(subject, run.scenario, run.repro->seed);
     stored_run_close(&run);
     const char *reason = !usable ? "The folder has no usable repro.yaml"
@@ -180,7 +212,7 @@ static void report_replay_run(const struct subject *subject, const char *of)
                    "%s. So the player shows only the stored faults, and the stored length at the end of each window.",
                    reason);
     }
-    if (!told && lost) {
+    if (!told && lost && !has_excerpts) {
         report_add(subject->report, BLOCK_SECTION, "The first lost message%s", of);
         report_add(subject->report, BLOCK_TEXT, "%s. So this report cannot trace the message.", reason);
     }

@@ -1,5 +1,5 @@
-/* Declares the helpers of `crashq report`. A simulated result stores no events, so the report simulates a stored run
- * again for its event tables, its diagrams and its animation. A tape records such events. */
+/* Declares the helpers of `crashq report`. A simulated result stores only excerpts of its events, so the report
+ * simulates it again for its diagrams and its animation. A tape records such events. */
 #ifndef CRASHQ_LAB_REPORT_H
 #define CRASHQ_LAB_REPORT_H
 

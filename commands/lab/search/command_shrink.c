@@ -31,7 +31,7 @@ char *shrunk_write(struct shrunk *shrunk, const char *file, const struct output_
         text = tree_yaml_short(shrunk->tree);
         experiment_prove(experiment);
         experiment_explain_loss(experiment);
-        g_autoptr(GArray) files = result_files_of_run(experiment, experiment->results->pdata[0]);
+        g_autoptr(GArray) files = result_files_traced(experiment, experiment->results->pdata[0]);
         result_files_add(files, g_strdup("scenario.yaml"), g_strdup(text));
         const struct result_file *first = (const struct result_file *)(void *)files->data;
         if (!result_write(output, directory, first, files->len, recordings))

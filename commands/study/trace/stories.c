@@ -51,7 +51,7 @@ static struct page_table *table_add(const struct subject *subject, const struct 
     bool named = is_of_producer(shape, message);
     g_autofree char *name = named ? message_name(shape, message) : g_strdup("the cluster");
     g_autofree char *caption = g_strdup_printf("Trace of %s%s in seed %s.", named ? "message " : "", name, seed);
-    struct page_table *table = report_table(subject->report, caption, "n:time|k:who|t:event");
+    struct page_table *table = report_table(subject->report, caption, EXCERPT_COLUMNS);
     for (guint i = 0; i < telling->lines->len; i++) {
         const struct trace_line *line = &g_array_index(telling->lines, struct trace_line, i);
         if (i == STORY_HEAD && telling->skipped > 0) {
@@ -231,6 +231,14 @@ bool failure_stories_add(const struct subject *subject, const struct scenario *s
         failure_story_add(subject, scenario, subject->result, field_text(subject->result, "program.first_lost"));
     }
     return loss_told;
+}
+
+void excerpts_simulate(const struct subject *subject, const struct scenario *scenario)
+{
+    if (failure_stories_add(subject, scenario, "") || field(subject->result, "first_lost.lost") == NULL)
+        return;
+    report_add(subject->report, BLOCK_SECTION, "The first lost message")->detail = true;
+    failure_story_add(subject, scenario, NULL, field_text(subject->result, "first_lost.lost"));
 }
 
 static void failures_replay(const struct subject *subject, const char *of)

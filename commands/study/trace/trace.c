@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "analysis/story/story.h"
+#include "commands/cli/cli.h"
 #include "commands/study/trace/message_family.h"
 #include "commands/study/trace/record_fate.h"
 #include "models/base/units.h"
@@ -423,6 +424,8 @@ static bool transfer_is_wanted(const struct selection *selection, const struct t
 
 /* ---- playing ---- */
 
+enum { EVENTS_AT_ONCE = 100000 }; /* between two looks at Ctrl-C */
+
 struct player {
     struct selection selection;
     struct story *story;
@@ -460,7 +463,7 @@ static bool last_losses_tell(void *context, struct repetition *repetition)
     struct player *player = context;
     int64_t end_ns = repetition->now_ns;
     if (repetition->status != SIMULATOR_DONE)
-        return false;
+        return !cli_interrupted();
     g_autoptr(GArray) letters = player->recorder != NULL ? recorder_letters_lost(player->recorder) : NULL;
     for (guint i = 0; letters != NULL && i < letters->len; i++)
         loss_tell(player, end_ns, &g_array_index(letters, struct message, i), LOST_DEAD_LETTER);
@@ -486,8 +489,11 @@ static char *play_repeated(struct player *player, const struct trace_source *sou
                                     .context = player,
                                     .followed = message,
                                     .paused = last_losses_tell,
-                                    .until_ns = NS_NEVER};
+                                    .until_ns = NS_NEVER,
+                                    .events_max = EVENTS_AT_ONCE};
     char *failure = repetition_run(&repetition, source);
+    if (player->selection.listener->ret_fingerprint != NULL)
+        g_strlcpy(player->selection.listener->ret_fingerprint, repetition.fingerprint, sizeof repetition.fingerprint);
     fate_free(player->fate);
     recorder_free(player->recorder);
     return failure;

@@ -103,6 +103,7 @@ struct trace_listener {
     void (*transfer)(void *context, const struct transfer *transfer); /* NULL: only events are needed */
     void *context;
     mismatch_listener mismatch; /* NULL: not needed */
+    char *ret_fingerprint;      /* gets that of struct repetition; NULL: not needed */
 };
 
 /* Returns the reason why the repetition stopped early, or NULL. Free it with g_free(). */
@@ -145,6 +146,9 @@ void story_add(const struct subject *subject, const struct trace_source *source,
  * Returns whether one of them tells of a lost message. */
 bool failure_stories_add(const struct subject *subject, const struct scenario *scenario, const char *of);
 
+/* Adds those sections, and else one for the first lost message: the excerpts that a result stores. */
+void excerpts_simulate(const struct subject *subject, const struct scenario *scenario);
+
 /* Adds the lines that the nodes of a real broker wrote in this period, if there are any. */
 void quotes_add(struct report *report, const struct trace_source *source, int64_t from_ns, int64_t to_ns);
 
@@ -152,5 +156,12 @@ void quotes_add(struct report *report, const struct trace_source *source, int64_
 extern const struct replayer failure_replayer;
 /* The same for the result of a replay. */
 extern const struct replayer replay_replayer;
+
+/* ---- traced_files.c ---- */
+
+struct experiment;
+struct run_result;
+/* The files of result_files_of_run(), and the trace excerpts unless the user has interrupted the command. */
+GArray *result_files_traced(const struct experiment *experiment, const struct run_result *run);
 
 #endif

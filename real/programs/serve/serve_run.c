@@ -108,7 +108,7 @@ bool serve_files_give(const struct experiment *experiment, GPtrArray *recordings
 {
     const struct scenario *scenario = experiment->scenario;
     recordings_take(recordings, scenario, scenario->tree);
-    g_autoptr(GArray) files = result_files_of_run(experiment, experiment->results->pdata[0]);
+    g_autoptr(GArray) files = result_files_traced(experiment, experiment->results->pdata[0]);
     struct result_file own[] = {{.name = g_strdup(SERVED_PROGRAM_FILE), .text = served_json(scenario)},
                                 {g_strdup(SERVED_INPUTS_FILE), .write = inputs_write, .content = scenario->guest}};
     g_array_append_vals(files, own, G_N_ELEMENTS(own));
