@@ -103,9 +103,12 @@ static void range_add(struct report *report, const struct drawing *drawing, cons
 {
     const struct result_variant *lowest = NULL, *highest = NULL;
     struct interval low = {.centre = INFINITY}, high = {.centre = -INFINITY};
+    enum measure_unit unit = measure_unit_at(path);
     bool falls = false; /* a sweep is read in the order of its values */
     for (guint i = 0; i < results->variants->len; i++) {
         struct interval value = result_interval(variant_at(results, i), path);
+        if (estimate_is_unknown(unit, value))
+            return;
         if (value.centre < low.centre) {
             lowest = variant_at(results, i);
             low = value;
@@ -119,7 +122,6 @@ static void range_add(struct report *report, const struct drawing *drawing, cons
     }
     if (lowest == NULL || highest == NULL || deadlines_distort_any(results, path))
         return;
-    enum measure_unit unit = measure_unit_at(path);
     g_autofree char *noun = score_row_at(path) != NULL ? measure_noun(path) : measure_words(drawing, path);
     g_autofree char *from = estimate_cell(NULL, unit, low), *to = estimate_cell(NULL, unit, high);
     g_autofree char *from_name = end_name(drawing, results, lowest), *to_name = end_name(drawing, results, highest);

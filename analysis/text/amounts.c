@@ -137,6 +137,12 @@ bool estimate_is_bound(struct interval value)
     return value.range.censored != 0 && !(width <= 0.01 * value.centre) && !(width < (value.high - value.low) / 2);
 }
 
+bool estimate_is_unknown(enum measure_unit unit, struct interval value)
+{
+    double largest = unit == MEASURE_SHARE ? 1 : INFINITY;
+    return value.range.censored != 0 && value.range.at_least <= 0 && value.range.at_most >= largest;
+}
+
 /* A single bound is rounded so that it stays true. */
 char *amount_bounds_text(struct amount_style style, struct value_range range)
 {

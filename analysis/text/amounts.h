@@ -29,6 +29,8 @@ char *rate_words(double part, double whole, const char *noun);
 
 /* Whether the range of a censored value is wide enough to be written in its place. */
 bool estimate_is_bound(struct interval value);
+/* Whether its bounds allow every value. */
+bool estimate_is_unknown(enum measure_unit unit, struct interval value);
 /* "at least 10 s", "2 ms to 3 ms" or "unknown" */
 char *amount_bounds_text(struct amount_style style, struct value_range range);
 /* An amount or its bounds, with no more digits than its confidence interval supports: "3.9 ± 0.6 s". */
