@@ -10,7 +10,7 @@
 #define TIMESTAMP_MIN_NS INT64_C(1000000000000000000)
 
 /* Reads a date and time of ISO 8601 or RFC 3339, such as 2026-03-01T10:00:00.12Z or 2026-03-01 11:00:00,12 +01. Without
- * a zone, it counts as UTC, and *ret_zoned is false. Digits beyond the nanosecond are rounded. */
+ * a zone, it counts as UTC, and *ret_zoned is false. Digits beyond the microsecond are dropped. */
 bool timestamp_of_date(const char *text, int64_t *ret_ns, bool *ret_zoned);
 /* Reads a Unix time in seconds, milliseconds, microseconds or nanoseconds, with this decimal mark. Its size tells the
  * unit. */

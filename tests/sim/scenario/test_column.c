@@ -81,8 +81,24 @@ static void dates_and_unix_times_count_from_the_first_row(void **state)
     };
     for (size_t i = 0; i < G_N_ELEMENTS(forms); i++)
         assert_read(forms[i], "[0/256 1380000000/300]");
-    assert_read("time\n2026-03-01T10:00:00.000000001Z\n2026-03-01T10:00:00.000000003Z\n", "[0/0 2/0]");
+    assert_read("time\n2026-03-01T10:00:00.000001Z\n2026-03-01T10:00:00.000003999Z\n", "[0/0 2000/0]");
     assert_read("timestamp,time_s\n2026-03-01T10:00:00Z,7\n", "[7000000000/0]");
+}
+
+static void the_dates_of_exports_are_read(void **state)
+{
+    (void)state;
+    static const char *const dates[] = {
+        "2026-03-01 10:00Z",      "2026/03/01 10:00:00 UTC",
+        "2026-03-01 10:00 GMT",   "2026-03-01 11:00:00 +01",
+        "2026-03-01t10:00:00z",   "20260301T1000Z",
+        "2026-03-01 04:30-05:30", "2026-03-01T10:00:00.0000000+00:00",
+    };
+    for (size_t i = 0; i < G_N_ELEMENTS(dates); i++) {
+        g_autofree char *text = g_strdup_printf("time\n2026-03-01T09:59:59Z\n%s\n", dates[i]);
+        assert_read(text, "[0/0 1000000000/0]");
+    }
+    assert_read("time\n2026-03-01 10:00\n2026/03/01 10:00:01\n", "[0/0 1000000000/0]");
 }
 
 static void a_doubtful_date_is_refused(void **state)
@@ -90,6 +106,8 @@ static void a_doubtful_date_is_refused(void **state)
     (void)state;
     assert_read("time\n01/03/2026 10:00:00\n", "line 2: '01/03/2026 10:00:00' is neither a date such as 2026-03-01T");
     assert_read("time\n2026-02-29T10:00:00Z\n", "is neither a date");
+    assert_read("time\n2026-03-01 10:00:00.5 12\n", "is neither a date");
+    assert_read("time\n2026-03-01T10:00/11:00\n", "is neither a date");
     assert_read("time\n2026-03-01 10:00:00 PM\n", "is neither a date");
     assert_read("time\n2026-03-01T10:00:00Z\n2026-03-01T10:00:01\n", "has no time zone, unlike the rows before it");
     assert_read("time\n1772359200\n5\n", "line 3: '5' is neither");
@@ -105,6 +123,7 @@ int main(void)
         cmocka_unit_test(other_rows_decide_between_decimals_and_thousands),
         cmocka_unit_test(no_row_or_column_is_dropped_silently),
         cmocka_unit_test(dates_and_unix_times_count_from_the_first_row),
+        cmocka_unit_test(the_dates_of_exports_are_read),
         cmocka_unit_test(a_doubtful_date_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
