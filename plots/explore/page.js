@@ -80,13 +80,9 @@ function guideFill() {
       button("Get a plot", () => visit("take", () => figureShow("figure", "timeline")))]);
 }
 
-/** Windows tools often save UTF-16 or a legacy code page. @param {Uint8Array} bytes */
+/** Windows tools often save UTF-16, with a byte order mark. @param {Uint8Array} bytes */
 function fileDecoded(bytes) {
-  try {
-    return new TextDecoder({ 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]] ?? "utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    return new TextDecoder("windows-1252").decode(bytes);
-  }
+  return new TextDecoder({ 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]] ?? "utf-8").decode(bytes);
 }
 
 async function fileOpen() {
