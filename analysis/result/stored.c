@@ -29,18 +29,14 @@ char *stored_read(const char *path, int *ret_status)
         *ret_status = EXIT_IO;
         return NULL;
     }
-    g_autofree char *text =
-        regular ? text_decode(bytes, length, &length, &error) : text_file_read(path, &length, &error);
+    char *text = regular ? text_decode(bytes, length, NULL, &error) : text_file_read(path, NULL, &error);
     if (text == NULL) {
         cli_say(stderr, "crashq: %s: %s\n", path, error->message);
         unfinished_note(path);
         *ret_status = error->code == TEXT_FILE_UNREADABLE ? EXIT_IO : EXIT_USAGE;
         return NULL;
     }
-    if (strlen(text) == length)
-        return g_steal_pointer(&text);
-    *ret_status = stored_refuse(path, "byte %zu is a zero, so the file is damaged", strlen(text) + 1);
-    return NULL;
+    return text;
 }
 
 int stored_refuse(const char *path, const char *format, ...)

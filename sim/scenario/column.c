@@ -46,8 +46,6 @@ char *column_file_read(const char *directory, const char *name, char **ret_text)
     g_autofree char *text = text_file_read(path, &length, &error);
     if (!text)
         return g_strdup_printf("'%s': %s", name, error->message);
-    if (strlen(text) < length)
-        return g_strdup_printf("'%s' is not a text file: it contains a zero byte", name);
     if (!strchr(text, '\n'))
         g_strdelimit(text, "\r", '\n');
     pasted_fence_blank(text);

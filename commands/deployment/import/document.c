@@ -103,12 +103,10 @@ struct document *document_new(const struct import_file *file, uint32_t lines_bef
     if (text != NULL)
         pasted_fence_blank(text);
     document->lines = text_keep(document, text != NULL ? text : "");
-    document->is_text = text != NULL && strlen(text) == length;
+    document->is_text = text != NULL;
     document->is_json = !document->is_text || strchr("{[", *comments_skip(document->text)) != NULL;
     if (text == NULL)
         problem_add(&document->problems, start, "%s", error->message);
-    else if (!document->is_text)
-        problem_add(&document->problems, start, "this is not a text file in UTF-8");
     else if (document->is_json)
         json_parse(document, text, length);
     else

@@ -157,10 +157,9 @@ GPtrArray *alert_rules_load(const char *const *files)
     g_autoptr(GPtrArray) rules = alert_rules_new();
     for (; *files != NULL; files++) {
         g_autoptr(GError) error = NULL;
-        gsize length;
-        g_autofree char *text = text_file_read(*files, &length, &error);
-        if (text == NULL || strlen(text) != length) {
-            cli_say(stderr, "crashq: %s: %s\n", *files, text == NULL ? error->message : "it is no text");
+        g_autofree char *text = text_file_read(*files, NULL, &error);
+        if (text == NULL) {
+            cli_say(stderr, "crashq: %s: %s\n", *files, error->message);
             return NULL;
         }
         struct problems problems;
