@@ -214,9 +214,11 @@ static bool divergence_note_add(struct report *report, struct json_object *point
     if (!(card.scores[SCORE_DIVERGENT].value.centre >= matrix_rows[MATRIX_DIVERGENT].minor))
         return false;
     g_autofree char *missing = score_words(&card, SCORE_DIVERGENT), *all = score_words(&card, SCORE_MESSAGES);
+    struct interval total = card.scores[SCORE_MESSAGES].value;
+    bool has_total = !isnan(total.centre) && !estimate_is_unknown(MEASURE_COUNT, total);
+    g_autofree char *amount = has_total ? g_strconcat(missing, " of ", all, NULL) : g_strdup(missing);
     report_labelled(report, BLOCK_ANSWER, "note",
-                    "With %s, %s of %s messages never reached one of the replicas, so they have fewer copies.", name,
-                    missing, all);
+                    "With %s, %s messages never reached one of the replicas, so they have fewer copies.", name, amount);
     return true;
 }
 
