@@ -165,7 +165,6 @@ void report_of_run(struct subject *subject)
         g_free(runs->label); /* that of the directory */
         runs->label = g_strdup("all runs");
     }
-    summary_migrate(result, runs);
     seeds_origin_add(subject, field_number(result, "runs") > 1 ? "summary.first_seed" : "seed");
     answers_add(subject);
     if (live != NULL)

@@ -1,12 +1,11 @@
 /* Renames the expectations of an older result (format 3 or lower) in memory, so that reports show their full names.
  * There, a short name such as `lost` meant one measure. Today it covers several, and can have another value. */
-#include "analysis/result/expect_migration.h"
+#include "analysis/result/migration.h"
 
 #include <string.h>
 
 #include <json-c/json.h>
 
-#include "analysis/result/result.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/stored_tree.h"
 
@@ -37,20 +36,9 @@ static void name_migrate(struct json_object *expectation, bool windowed)
     }
 }
 
-static void names_migrate(struct json_object *result, struct json_object *entry, const struct tree_node *scenario)
+void expectations_migrate(struct json_object *result, struct json_object *entry, const struct tree_node *scenario)
 {
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++)
         name_migrate(expectation, is_windowed(result, entry, scenario));
-}
-
-void expectations_migrate(struct json_object *result, const struct tree_node *scenario)
-{
-    if (result == NULL || stored_json_format(result) > FORMAT_NARROW)
-        return;
-    const char *list = result_kind(result) == RESULT_LIVE_VARIANTS ? "live_variants" : result_entries_key(result);
-    struct json_object *entry;
-    names_migrate(result, result, scenario);
-    for (guint i = 0; (entry = field_item(result, list, i)) != NULL; i++)
-        names_migrate(result, entry, scenario);
 }

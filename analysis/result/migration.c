@@ -1,12 +1,39 @@
-/* Upgrades the parsed result.json of release 0.5.0 or earlier in memory, so that readers see the current fields. Those
- * results have no `kind`, and state some facts only in a sentence. The phrases here are those of the old releases, so
+/* Upgrades a parsed result.json in memory, and runs the other steps of migration.h. Results of release 0.5.0 and
+ * earlier have no `kind`, and state some facts only in a sentence. The phrases here are those of the old releases, so
  * they do not follow changes of wording. */
-#include "analysis/result/result.h"
-#include "sim/scenario/evidence.h"
+#include "analysis/result/migration.h"
 
 #include <string.h>
 
 #include <json-c/json.h>
+
+#include "sim/scenario/evidence.h"
+#include "sim/scenario/formats.h"
+#include "sim/scenario/stored_tree.h"
+
+struct json_object *member_put(struct json_object *parent, const char *key, struct json_object *value)
+{
+    if (key != NULL)
+        json_object_object_add(parent, key, value);
+    else
+        json_object_array_add(parent, value);
+    return value;
+}
+
+void member_copy(struct json_object *object, const char *key, struct json_object *from, const char *path)
+{
+    member_put(object, key, json_object_get(field(from, path)));
+}
+
+static const char *entries_key(struct json_object *result)
+{
+    return result_kind(result) == RESULT_LIVE_VARIANTS ? "live_variants" : result_entries_key(result);
+}
+
+static bool is_run(struct json_object *result)
+{
+    return result_kind(result) == RESULT_RUN || result_kind(result) == RESULT_LIVE;
+}
 
 static enum result_kind kind_infer(struct json_object *result)
 {
@@ -92,11 +119,10 @@ static bool kind_migrate(struct json_object *result)
     return kind != RESULT_UNKNOWN;
 }
 
-void result_migrate(struct json_object *result)
+/* Of a result that had no kind. */
+static void fields_migrate(struct json_object *result)
 {
     struct json_object *entry;
-    if (!kind_migrate(result))
-        return;
     verdict_migrate(result);
     entry_migrate(result);
     for (guint i = 0; (entry = field_item(result, "live_variants", i)) != NULL; i++)
@@ -106,4 +132,47 @@ void result_migrate(struct json_object *result)
         entry_migrate(entry);
     if (result_kind(result) == RESULT_AUDIT)
         audit_migrate(result);
+}
+
+static void names_migrate(struct json_object *result, const char *directory)
+{
+    struct tree_node *scenario = directory != NULL ? stored_tree_load(directory, "scenario.yaml") : NULL;
+    struct json_object *entry;
+    expectations_migrate(result, result, scenario);
+    for (guint i = 0; (entry = field_item(result, entries_key(result), i)) != NULL; i++)
+        expectations_migrate(result, entry, scenario);
+    g_clear_pointer(&scenario, tree_free);
+}
+
+void result_migrate(struct json_object *result, const char *directory)
+{
+    if (kind_migrate(result))
+        fields_migrate(result);
+    if (is_run(result))
+        summary_migrate(result);
+    if (stored_json_format(result) <= FORMAT_NARROW)
+        names_migrate(result, directory);
+}
+
+void runs_migrate(struct json_object *result, const struct results *results, guint first)
+{
+    enum result_kind kind = result_kind(result);
+    if (stored_json_format(result) > FORMAT_NARROW)
+        return;
+    if (kind == RESULT_TUNING) {
+        scorecard_migrate_harms(field(result, "winner"), field_number(result, "runs"));
+        scorecard_migrate_harms(field(result, "winner.present"), field_number(result, "runs"));
+    }
+    if (is_run(result)) {
+        scorecard_migrate(result, results->variants->pdata[first]);
+        summary_migrate_runs(result, results->variants->pdata[first++]);
+    }
+    struct json_object *entry;
+    for (guint i = 0; first < results->variants->len && (entry = field_item(result, entries_key(result), i)) != NULL;
+         i++) {
+        const char *name = kind == RESULT_LIVE_VARIANTS ? live_entry_name(entry)
+                                                        : field_text(entry, kind == RESULT_SWEEP ? "variant" : "name");
+        if (results->only == NULL || g_strv_contains((const char *const *)results->only, name))
+            scorecard_migrate(entry, results->variants->pdata[first++]);
+    }
 }

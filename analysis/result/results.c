@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "analysis/measures/comparison.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/migration.h"
 #include "analysis/result/stored_rows.h"
 #include "analysis/text/say.h"
 #include "analysis/text/measure_names.h"
@@ -410,7 +410,7 @@ struct results *results_read(const GPtrArray *directories, const char *only, int
         guint tree = results->trees->len, first = results->variants->len;
         *ret_status = result_read(results, directories->pdata[i]);
         if (*ret_status == EXIT_HELD)
-            scorecards_migrate(results->trees->pdata[tree], results, first);
+            runs_migrate(results->trees->pdata[tree], results, first);
     }
     if (*ret_status == EXIT_HELD)
         *ret_status = only_check(results);

@@ -9,7 +9,6 @@
 
 struct json;
 struct json_object;
-struct results;
 
 struct score {
     struct interval value; /* the mean, or the median of percentiles. The centre NAN: not measured */
@@ -36,9 +35,6 @@ char *scorecard_text(const struct scorecard *card); /* an object with that membe
 struct scorecard scorecard_stored(struct json_object *entry);
 /* The same for people, after scorecard_until_success() and scorecard_expect(). */
 struct scorecard scorecard_read(struct json_object *entry);
-/* scorecard_migration.c: derives the scorecards of a result of format 3 or lower, and their measures. Its variants are
- * those of `results` from number `first` on. */
-void scorecards_migrate(struct json_object *result, const struct results *results, unsigned first);
 
 /* ---- printed_rows.c ---- */
 

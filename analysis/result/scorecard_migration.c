@@ -1,13 +1,13 @@
 /* Derives the table of loss, availability and latency (the scorecard) in memory for an older result, of format 3 or
  * lower, which stores none. The missing measures follow from the stored ones of each run. Where these do not determine
  * a value, it becomes a range. */
-#include "analysis/result/scorecard.h"
+#include "analysis/result/migration.h"
 
 #include <math.h>
 
 #include <json-c/json.h>
 
-#include "analysis/result/result.h"
+#include "analysis/result/scorecard.h"
 #include "analysis/result/stored_rows.h"
 #include "analysis/text/severity.h"
 
@@ -128,7 +128,7 @@ static void scorecard_put(struct json_object *entry, const struct scorecard *car
         json_object_object_add(entry, "scorecard", json_object_get(field(parsed, "scorecard")));
 }
 
-static void variant_migrate(struct json_object *entry, struct result_variant *variant)
+void scorecard_migrate(struct json_object *entry, struct result_variant *variant)
 {
     const GArray *runs = g_hash_table_lookup(variant->measures, score_rows[SCORE_MESSAGES].path);
     if (runs == NULL)
@@ -156,8 +156,7 @@ static void variant_migrate(struct json_object *entry, struct result_variant *va
         scorecard_put(variant->result, &card);
 }
 
-/* The winner of a tuning and the present settings have only the means of their harms, or nothing. */
-static void harm_migrate(struct json_object *entry, double runs)
+void scorecard_migrate_harms(struct json_object *entry, double runs)
 {
     static const struct {
         enum score_id row;
@@ -185,25 +184,4 @@ static void harm_migrate(struct json_object *entry, double runs)
             score->value = score_of_runs(sums[i].row, &sum, &(struct value_range){open, sum, INFINITY}, 1).value;
     }
     scorecard_put(entry, &card);
-}
-
-void scorecards_migrate(struct json_object *result, const struct results *results, unsigned first)
-{
-    enum result_kind kind = result_kind(result);
-    if (stored_json_format(result) > 3)
-        return;
-    if (kind == RESULT_TUNING) {
-        harm_migrate(field(result, "winner"), field_number(result, "runs"));
-        harm_migrate(field(result, "winner.present"), field_number(result, "runs"));
-    }
-    if (kind == RESULT_RUN || kind == RESULT_LIVE)
-        variant_migrate(result, results->variants->pdata[first++]);
-    const char *list = kind == RESULT_LIVE_VARIANTS ? "live_variants" : result_entries_key(result);
-    struct json_object *entry;
-    for (guint i = 0; first < results->variants->len && (entry = field_item(result, list, i)) != NULL; i++) {
-        const char *name = kind == RESULT_LIVE_VARIANTS ? live_entry_name(entry)
-                                                        : field_text(entry, kind == RESULT_SWEEP ? "variant" : "name");
-        if (results->only == NULL || g_strv_contains((const char *const *)results->only, name))
-            variant_migrate(entry, results->variants->pdata[first++]);
-    }
 }

@@ -93,6 +93,6 @@ struct json_object *stored_json_tree(const char *directory, int *ret_status)
     *ret_status = tree != NULL ? head_check(path, tree) : stored_refuse(path, "%s", problem);
     if (*ret_status != EXIT_HELD)
         return NULL;
-    result_migrate(tree);
+    result_migrate(tree, directory);
     return g_steal_pointer(&tree);
 }

@@ -105,7 +105,7 @@ static GHashTable *baseline_read(const char *baseline, int *ret_status)
     g_autoptr(json_object) result = stored_json_parse(text, &problem);
     if (result != NULL)
         problem = stored_json_too_new(result);
-    result_migrate(result);
+    result_migrate(result, NULL);
     if (problem == NULL && result_kind(result) == RESULT_AUDIT && field_type(field(result, "cells")) == FIELD_LIST &&
         field_type(field(result, "risks")) == FIELD_LIST)
         return known_read(result);
