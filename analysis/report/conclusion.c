@@ -15,12 +15,10 @@ enum { LISTED_MAX = 3, REASONS_MAX = 2 };
 
 /* ---- the verdict ---- */
 
-/* Earlier releases stored only a sentence for a point, and nothing for a variant. */
 char *entry_reason(struct json_object *entry)
 {
     char *reason = verdict_reason(entry);
-    const char *stored = field_text(entry, "failure");
-    return reason != NULL ? reason : g_strdup(stored + strspn(stored, G_CSET_A_2_Z " "));
+    return reason != NULL ? reason : g_strdup("");
 }
 
 /* "async and lazy: lost: 3 messages, expected 0". The first entry speaks for those with other words. */

@@ -16,8 +16,7 @@ enum outcome_kind expectation_outcome(struct json_object *expectation)
 /* "got 15 (seed 1)" */
 static char *expectation_got(struct json_object *expectation)
 {
-    const char *seed = field_text(expectation, "seed");
-    g_autofree char *got = expectation_value_words(expectation);
+    const char *seed = field_text(expectation, "seed"), *got = field_text(expectation, "got");
     return *seed != '\0' ? g_strdup_printf("got %s (seed %s)", got, seed) : g_strconcat("got ", got, NULL);
 }
 

@@ -23,25 +23,12 @@ static void seed_append(GString *text, struct json_object *entry, struct json_ob
         g_string_append_printf(text, " in seed %s", field_text(failure, "seed"));
 }
 
-/* Earlier releases stored only the number. An expectation about a list may count entries, so it gets no unit. */
-char *expectation_value_words(struct json_object *expectation)
-{
-    if (field(expectation, "got") != NULL)
-        return g_strdup(field_text(expectation, "got"));
-    const struct measure_row *row = NULL;
-    const char *text = field_text(expectation, "text");
-    g_autofree char *written = g_strndup(text, strcspn(text, " :")), *problem = NULL;
-    g_autofree char *path = measure_find(written, &row, &problem);
-    bool single = path != NULL && row != NULL && measure_list(row) == MEASURE_ONE;
-    return value_words_precise(single ? row->unit : MEASURE_NUMBER, field_number(expectation, "actual"));
-}
-
 /* A time or a share gets the digits of the scorecard. */
 static char *short_value_words(struct json_object *entry, struct json_object *expectation)
 {
     enum measure_unit unit = measure_unit_at(field_text(expectation, "measure"));
     double actual = field_number(expectation, "actual");
-    g_autofree char *got = expectation_value_words(expectation), *precise = value_words_precise(unit, actual);
+    g_autofree char *got = g_strdup(field_text(expectation, "got")), *precise = value_words_precise(unit, actual);
     g_autofree char *rounded = entry_amount_words(entry, unit, actual);
     if ((unit != MEASURE_SECONDS && unit != MEASURE_SHARE) || isnan(field_number(expectation, "limit")) ||
         !g_str_has_prefix(got, precise) || field(expectation, "half_width") != NULL)

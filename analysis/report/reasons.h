@@ -26,8 +26,6 @@ bool outage_was_slow(struct json_object *entry, enum score_id row);
 /* Adds a note if any entry of the result configures a failure detector that its faults do not exercise. */
 void detector_note_add(struct report *report, struct json_object *result);
 
-/* The value that an item of `expectations` got. */
-char *expectation_value_words(struct json_object *expectation);
 /* The object that has `harm` and `reasons`: the `summary` of a run, and otherwise the entry. */
 struct json_object *entry_summary(struct json_object *entry);
 

@@ -108,12 +108,10 @@ static void figures_add(const struct subject *subject)
     seeds_figure_add(subject);
 }
 
-/* An earlier release stored the failures only in the folder of the variant. */
-static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant,
-                         struct json_object *run)
+static void verdict_fill(const struct subject *subject, struct page_table *table, struct json_object *variant)
 {
     enum outcome_kind outcome = result_outcome(variant);
-    g_autofree char *reason = entry_reason(field(variant, "broken") != NULL || run == NULL ? variant : run);
+    g_autofree char *reason = entry_reason(variant);
     cell_add(table, field_text(variant, "name"));
     cell_add(table, outcome != OUTCOME_HELD || *reason != '\0' ? outcome_rows[outcome].shown : "none");
     cell_add(table, reason);
@@ -133,13 +131,11 @@ static void variants_add(const struct subject *subject)
     struct page_table *outages =
         report_table(report, "The longest outages that each variant has stored.", "k:variant|" OUTAGE_COLUMNS);
     for (guint i = 0, stories = 0; (variant = field_item(subject->result, "variants", i)) != NULL; i++) {
-        if (subject->directory == NULL) {
-            verdict_fill(subject, verdicts, variant, NULL);
+        verdict_fill(subject, verdicts, variant);
+        if (subject->directory == NULL)
             continue;
-        }
         struct subject run = subject_inside(subject, name_at(subject, i));
         g_autofree char *of = g_strconcat(" with ", name_at(subject, i), NULL);
-        verdict_fill(subject, verdicts, variant, run.result);
         outages_fill(outages, run.result, name_at(subject, i));
         if (i == 0)
             outages_note_add(&run);

@@ -1,11 +1,13 @@
-/* Renames the expectations of an older result (format 3 or lower) in memory, so that reports show their full names.
+/* Gives the expectations of an older result (format 3 or lower) their full names, and their values as text.
  * There, a short name such as `lost` meant one measure. Today it covers several, and can have another value. */
 #include "analysis/result/migration.h"
 
+#include <math.h>
 #include <string.h>
 
 #include <json-c/json.h>
 
+#include "analysis/text/numbers.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/stored_tree.h"
 
@@ -36,9 +38,25 @@ static void name_migrate(struct json_object *expectation, bool windowed)
     }
 }
 
+/* Release 0.3.0 stored only the number. An expectation about a list may count entries, so it gets no unit. */
+static void value_migrate(struct json_object *expectation)
+{
+    const struct measure_row *row = NULL;
+    const char *text = field_text(expectation, "text");
+    g_autofree char *written = g_strndup(text, strcspn(text, " :")), *problem = NULL;
+    g_autofree char *path = measure_find(written, &row, &problem);
+    bool single = path != NULL && row != NULL && measure_list(row) == MEASURE_ONE;
+    double actual = field_number(expectation, "actual");
+    g_autofree char *got = value_words_precise(single ? row->unit : MEASURE_NUMBER, actual);
+    member_put(expectation, "got", json_object_new_string(isnan(actual) ? "nothing measured" : got));
+}
+
 void expectations_migrate(struct json_object *result, struct json_object *entry, const struct tree_node *scenario)
 {
     struct json_object *expectation;
-    for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++)
+    for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++) {
         name_migrate(expectation, is_windowed(result, entry, scenario));
+        if (field(expectation, "text") != NULL && field(expectation, "got") == NULL)
+            value_migrate(expectation);
+    }
 }

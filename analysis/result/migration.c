@@ -25,6 +25,11 @@ void member_copy(struct json_object *object, const char *key, struct json_object
     member_put(object, key, json_object_get(field(from, path)));
 }
 
+void flag_put(struct json_object *object, const char *key)
+{
+    member_put(object, key, json_object_new_boolean(true));
+}
+
 static const char *entries_key(struct json_object *result)
 {
     return result_kind(result) == RESULT_LIVE_VARIANTS ? "live_variants" : result_entries_key(result);
@@ -60,49 +65,23 @@ static enum result_kind kind_infer(struct json_object *result)
     return measured ? RESULT_RUN : RESULT_UNKNOWN;
 }
 
-/* Earlier releases stored no verdict of a hunt, and stored as held the expectation that made a run vacuous. */
-static void verdict_migrate(struct json_object *result)
-{
-    struct json_object *item;
-    for (guint i = 0; (item = field_item(result, "expectations", i)) != NULL; i++) {
-        g_autofree char *reason = g_strdup_printf("'%s' was not tested", field_text(item, "text"));
-        if (field_is(item, "held", "true") && g_str_has_suffix(field_text(result, "vacuous"), reason)) {
-            json_object_object_add(item, "held", json_object_new_boolean(false));
-            json_object_object_add(item, "tested", json_object_new_boolean(false));
-        }
-    }
-    if (result_kind(result) != RESULT_HUNT || field(result, "verdict") != NULL)
-        return;
-    bool ran = field_number(result, "runs") > 0 && field(result, "vacuous") == NULL;
-    g_autoptr(GArray) judged = judgements_new();
-    judgement_add(judged, ran ? OUTCOME_HELD : OUTCOME_UNTESTED, NULL, NULL);
-    for (guint i = 0; (item = field_item(result, "causes", i)) != NULL; i++)
-        judgement_add(judged, hunt_cause_outcome(field_text(item, "cause")), NULL, NULL);
-    json_object_object_add(result, "verdict", json_object_new_string(judgements_rank(judged)->verdict));
-}
-
-static void flag_add(struct json_object *object, const char *key)
-{
-    json_object_object_add(object, key, json_object_new_boolean(true));
-}
-
 /* Of a result, a variant or a point. */
 static void entry_migrate(struct json_object *entry)
 {
     struct json_object *item;
     for (guint i = 0; (item = field_item(entry, "doubts", i)) != NULL; i++)
         if (strstr(field_text(item, ""), ". Not modelled for ") != NULL)
-            flag_add(entry, "unmodelled");
+            flag_put(entry, "unmodelled");
     for (guint i = 0; (item = field_item(entry, "summary.outages", i)) != NULL; i++)
         if (g_str_has_prefix(field_text(item, "cause"), "no fault"))
-            flag_add(item, "faultless");
+            flag_put(item, "faultless");
 }
 
 static void audit_migrate(struct json_object *audit)
 {
     struct json_object *failure;
     if (g_str_has_prefix(field_text(field_item(audit, "notes", 0), ""), "INTERRUPTED"))
-        flag_add(audit, "plan_interrupted");
+        flag_put(audit, "plan_interrupted");
     for (guint i = 0; (failure = field_item(audit, "failures", i)) != NULL; i++) {
         g_autofree char *shortened = evidence_shortened(field_text(failure, "evidence"));
         if (*shortened != '\0')
@@ -154,6 +133,13 @@ void result_migrate(struct json_object *result, const char *directory)
         names_migrate(result, directory);
 }
 
+static void variant_migrate(struct json_object *result, struct json_object *entry, struct result_variant *variant)
+{
+    scorecard_migrate(entry, variant);
+    if (field(entry, "verdict") != NULL)
+        verdict_migrate_entry(result, entry, variant->result);
+}
+
 void runs_migrate(struct json_object *result, const struct results *results, guint first)
 {
     enum result_kind kind = result_kind(result);
@@ -164,7 +150,7 @@ void runs_migrate(struct json_object *result, const struct results *results, gui
         scorecard_migrate_harms(field(result, "winner.present"), field_number(result, "runs"));
     }
     if (is_run(result)) {
-        scorecard_migrate(result, results->variants->pdata[first]);
+        variant_migrate(result, result, results->variants->pdata[first]);
         summary_migrate_runs(result, results->variants->pdata[first++]);
     }
     struct json_object *entry;
@@ -173,6 +159,6 @@ void runs_migrate(struct json_object *result, const struct results *results, gui
         const char *name = kind == RESULT_LIVE_VARIANTS ? live_entry_name(entry)
                                                         : field_text(entry, kind == RESULT_SWEEP ? "variant" : "name");
         if (results->only == NULL || g_strv_contains((const char *const *)results->only, name))
-            scorecard_migrate(entry, results->variants->pdata[first++]);
+            variant_migrate(result, entry, results->variants->pdata[first++]);
     }
 }

@@ -15,10 +15,11 @@ void runs_migrate(struct json_object *result, const struct results *results, gui
 /* Adds a member to an object, or with the key NULL an item to a list. Returns `value`, which the parent then owns. */
 struct json_object *member_put(struct json_object *parent, const char *key, struct json_object *value);
 void member_copy(struct json_object *object, const char *key, struct json_object *from, const char *path);
+void flag_put(struct json_object *object, const char *key);
 
 /* ---- expect_migration.c ---- */
 
-/* Replaces short names by the full names. `scenario` is the one that the result has stored, or NULL. */
+/* `entry` is the result, a variant or a point. `scenario` is the one that the result has stored, or NULL. */
 void expectations_migrate(struct json_object *result, struct json_object *entry, const struct tree_node *scenario);
 
 /* ---- scorecard_migration.c ---- */
@@ -34,5 +35,12 @@ void scorecard_migrate_harms(struct json_object *entry, double runs);
 void summary_migrate(struct json_object *result);
 /* Extends such a summary to all runs in runs.csv. */
 void summary_migrate_runs(struct json_object *result, const struct result_variant *runs);
+
+/* ---- verdict_migration.c ---- */
+
+void verdict_migrate(struct json_object *result);
+/* Revises the verdict of an entry that has its scorecard, and with it the verdict of the result. The entry is a variant,
+ * a point or the result itself. `run` is the result.json in the folder of a variant. */
+void verdict_migrate_entry(struct json_object *result, struct json_object *entry, struct json_object *run);
 
 #endif

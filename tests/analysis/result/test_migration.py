@@ -1,0 +1,66 @@
+"""Reports of stored results, edited to have the cases that no release has recorded."""
+import contextlib
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+
+RELEASES = Path(__file__).parents[2] / "releases"
+COMMITS = {"0.1.0": "0d22f1b", "0.3.0": "5a858b3", "0.4.0": "01b99c44", "0.5.0": "071decf3"}
+
+
+@contextlib.contextmanager
+def edited(crashq, release, name):
+    """Copies a stored result to the folder 'old', and yields its result.json for changes."""
+    shutil.copytree(RELEASES / COMMITS[release] / "results" / name, crashq.directory / "old")
+    result = crashq.result("old")
+    yield result
+    crashq.write("old/result.json", json.dumps(result))
+
+
+def verdict_line(crashq):
+    return crashq("report", "old").stdout.splitlines()[1]
+
+
+def make_pass(entry):
+    entry["verdict"] = "held"
+    for expectation in entry.get("expectations", []):
+        expectation["held"] = True
+
+
+@pytest.mark.parametrize("release", COMMITS)
+def test_a_pass_that_missed_losses_is_unsure(crashq, release):
+    with edited(crashq, release, "run") as run:
+        make_pass(run)
+    assert verdict_line(crashq) == "UNSURE  'messages.lost = 0' did not count these losses"
+
+
+def test_a_pass_without_losses_stays(crashq):
+    with edited(crashq, "0.5.0", "compare/sync"):
+        pass
+    assert verdict_line(crashq) == "PASS  messages.lost = 0"
+
+
+def test_a_listed_gap_of_a_variant_makes_the_comparison_unsure(crashq):
+    with edited(crashq, "0.5.0", "compare") as comparison:
+        for entry in comparison, *comparison["variants"]:
+            make_pass(entry)
+        comparison["variants"][0]["not_covered"] = [{"expectation": "lost = 0", "harm": "later losses"}]
+    assert verdict_line(crashq) == "UNSURE  async: 'lost = 0' did not count later losses"
+
+
+@pytest.mark.parametrize("release", COMMITS)
+def test_a_failed_variant_fails_its_comparison(crashq, release):
+    with edited(crashq, release, "compare") as comparison:
+        comparison["verdict"] = "held"
+    assert verdict_line(crashq) == "FAIL  async: messages.lost: 15 in seed 1, expected 0"
+
+
+@pytest.mark.parametrize("sentence, reason", [
+    ("FAILED lost = 0, got 15 (seed 1)", "messages.lost: 15, expected 0"),
+    ("VIOLATED promised property durability (seed 1)", "the durability guarantee was violated")])
+def test_the_sentence_of_a_point_becomes_its_reason(crashq, sentence, reason):
+    with edited(crashq, "0.3.0", "sweep") as sweep:
+        sweep["points"][0]["failure"] = sentence
+    assert verdict_line(crashq) == "FAIL  network.latency = 1ms: " + reason
