@@ -1,6 +1,5 @@
 /* Reads the results of `crashq audit` into a table (the matrix), and declares the parts of the report that use it. A
- * row is a group of equal queues (a kind), and a figure is one value, such as lost messages. Results of crashq 0.4.0
- * have no kinds, findings or plan, so there each queue is a row. */
+ * row is a group of equal queues (a kind), and a figure is one value, such as lost messages. */
 #ifndef CRASHQ_AUDIT_MATRIX_H
 #define CRASHQ_AUDIT_MATRIX_H
 
@@ -83,7 +82,7 @@ void audit_plan_add(const struct subject *subject, const struct matrix *matrix);
 /* audit_alerts.c. Nothing without --rules. */
 void audit_alerts_answer_add(const struct subject *subject);
 void audit_alerts_add(const struct subject *subject);
-/* Each risk with its run, and for an audit without the field `planned` also the remedies. */
+/* Each risk with its run and its remedy. */
 void audit_risks_add(const struct subject *subject);
 
 #endif

@@ -1,10 +1,7 @@
 /* Writes the part of the `crashq audit` report that lists the individual risks. A remedy is a proposed configuration
- * change, and the plan combines such changes. An audit of crashq 0.4.0 has no plan, but a remedy for each risk. Many
- * risks have the same remedy, so the report tells them in groups. */
+ * change, and the plan combines such changes. */
 
 #include "analysis/report/audit_matrix.h"
-
-enum { NAMES_SHOWN_MAX = 4 };
 
 static bool figure_is_risk(const struct subject *subject, struct json_object *cell, const struct matrix_harm *harm)
 {
@@ -118,136 +115,13 @@ static void risk_row_add(const struct subject *subject, struct page_table *table
     cell_take(table, g_strconcat(remedy, *sets != '\0' ? "\n" : "", sets, NULL));
 }
 
-/* ---- groups: risks of one harm, or of both outages, with the same advice ---- */
-
-/* The risks of one queue in a group. */
-struct member {
-    const char *queue;
-    struct matrix_figure worst;
-    unsigned failures, harms; /* bits: entries of `failures` in the result, and of matrix_harms[] */
-};
-
-struct group {
-    char *key;
-    struct risk worst; /* with `after` and `brings` of the whole group */
-    GArray *members;
-};
-
-static void group_clear(void *group)
-{
-    g_free(((struct group *)group)->key);
-    g_array_unref(((struct group *)group)->members);
-}
-
-static void members_add(const struct subject *subject, GArray *members, const struct risk *risk)
-{
-    guint i = 0;
-    while (i < members->len && !g_str_equal(g_array_index(members, struct member, i).queue, risk->queue))
-        i++;
-    if (i == members->len)
-        g_array_append_vals(members, &(struct member){risk->queue, .worst = risk->before}, 1);
-    struct member *member = &g_array_index(members, struct member, i);
-    member->worst = figure_worst(member->worst, risk->before);
-    member->harms |= 1u << (risk->harm - matrix_harms);
-    for (i = 0; i < MIN(field_count(subject->result, "failures"), MATRIX_FAILURES_MAX); i++)
-        if (field_is(field_item(subject->result, "failures", i), "name", field_text(risk->stored, "failure")))
-            member->failures |= 1u << i;
-}
-
-static void groups_add(const struct subject *subject, GArray *groups, const struct risk *risk)
-{
-    g_autofree char *advice = advice_words(risk);
-    g_autofree char *key = g_strconcat(risk->harm->unit == MEASURE_SECONDS ? "" : risk->harm->key, advice, NULL);
-    guint i = 0;
-    while (i < groups->len && !g_str_equal(g_array_index(groups, struct group, i).key, key))
-        i++;
-    if (i == groups->len)
-        g_array_append_vals(groups,
-                            &(struct group){g_strdup(key), *risk, g_array_new(FALSE, FALSE, sizeof(struct member))}, 1);
-    struct group *group = &g_array_index(groups, struct group, i);
-    struct risk worst = risk->before.value > group->worst.before.value ? *risk : group->worst;
-    worst.after = figure_worst(group->worst.after, risk->after);
-    for (size_t harm = 0; harm < MATRIX_HARMS; harm++)
-        worst.brings[harm] = figure_worst(group->worst.brings[harm], risk->brings[harm]);
-    group->worst = worst;
-    members_add(subject, group->members, risk);
-}
-
-/* One sentence for the queues with the same harms and failures as member `first`, unless an earlier one has them. */
-static void members_report(const struct subject *subject, GString *text, const GArray *members, guint first)
-{
-    struct member all = g_array_index(members, struct member, first);
-    g_autoptr(GString) names = g_string_new(NULL);
-    guint count = 0, shown = subject->wishes.all ? G_MAXUINT : NAMES_SHOWN_MAX;
-    for (guint i = 0; i < members->len; i++) {
-        const struct member *member = &g_array_index(members, struct member, i);
-        if (member->failures != all.failures || member->harms != all.harms)
-            continue;
-        if (i < first)
-            return;
-        all.worst = figure_worst(all.worst, member->worst);
-        if (count++ < shown)
-            g_string_append_printf(names, "%s%s", count > 1 ? ", " : "", member->queue);
-    }
-    if (count > shown)
-        g_string_append_printf(names, " and %u more", count - shown);
-    const struct matrix_harm *harm = &matrix_harms[__builtin_ctz(all.harms)];
-    struct matrix_figure plain = {.value = all.worst.value};
-    g_autofree char *words =
-        harm_words(plain, harm, bits_count(all.harms) > 1 ? "without publishing or delivery" : harm->words);
-    bool several = count > 1 || bits_count(all.failures) > 1;
-    g_string_append_printf(text, "%s%s in %s (",
-                           all.worst.at_least ? "At least "
-                           : several          ? "Up to "
-                                              : "",
-                           words, names->str);
-    for (unsigned rest = all.failures; rest != 0; rest &= rest - 1)
-        g_string_append_printf(text, "%s%s", rest != all.failures ? ", " : "",
-                               field_text(field_item(subject->result, "failures", (guint)__builtin_ctz(rest)), "name"));
-    g_string_append(text, "). ");
-}
-
-/* The conclusion has the worst group. */
-static void group_add(const struct subject *subject, const struct group *group, bool worst)
-{
-    const struct risk *risk = &group->worst;
-    g_autofree char *remedy = remedy_words(risk), *sets = sets_words(risk);
-    g_autoptr(GString) text = g_string_new(NULL), code = g_string_new(sets);
-    for (guint i = 0; i < group->members->len; i++)
-        members_report(subject, text, group->members, i);
-    if (worst)
-        report_harm(subject->report, matrix_severity(risk->harm), "The worst risk: %c%s%s", g_ascii_tolower(*text->str),
-                    text->str + 1, remedy);
-    bool example = risk->remedy != NULL && group->members->len > 1;
-    report_add(subject->report, BLOCK_TEXT, "%s%s%s%s%s", text->str, remedy, example ? " For " : "",
-               example ? risk->queue : "", example ? ":" : "");
-    for (guint i = 0; i < field_count(risk->remedy, "broker"); i++)
-        g_string_append_printf(code, "\n# %s: %s", field_text(subject->result, "broker"),
-                               field_text(field_item(risk->remedy, "broker", i), ""));
-    if (code->len > 0)
-        report_add(subject->report, BLOCK_CODE, "%s", code->str);
-}
-
-static void groups_report(const struct subject *subject, const GArray *risks)
-{
-    g_autoptr(GArray) groups = g_array_new(FALSE, FALSE, sizeof(struct group));
-    g_array_set_clear_func(groups, group_clear);
-    for (guint i = 0; i < risks->len; i++)
-        groups_add(subject, groups, &g_array_index(risks, struct risk, i));
-    report_add(subject->report, BLOCK_SECTION, "Risks and fixes");
-    report_add(subject->report, BLOCK_TEXT, "Risks, the worst first. Each fix was simulated on its own.");
-    for (guint i = 0; i < groups->len; i++)
-        group_add(subject, &g_array_index(groups, struct group, i), i == 0);
-}
-
 void audit_risks_add(const struct subject *subject)
 {
     g_autoptr(GArray) risks = risks_read(subject);
     if (risks->len == 0)
         return;
-    if (field(subject->result, "planned") == NULL)
-        groups_report(subject, risks);
-    report_add(subject->report, BLOCK_FOLDED, "Each risk, and the run that shows it");
+    bool has_plan = field(subject->result, "planned") != NULL; /* otherwise only this table has the remedies */
+    report_add(subject->report, has_plan ? BLOCK_FOLDED : BLOCK_SECTION, "Each risk, and the run that shows it");
     struct page_table *table =
         report_table(subject->report, "Risks, the worst first.", "k:queue|k:failure|t:harm|t:remedy");
     for (guint i = 0; i < risks->len; i++)
