@@ -15,16 +15,13 @@ bool entry_is_decided(struct json_object *entry)
     return result_outcome(entry) == OUTCOME_HELD || result_outcome(entry) == OUTCOME_FAILED;
 }
 
-/* `harm` omits a harm that did not occur, and has no value for one that was not measured. Earlier releases have some
- * of the measures. */
-struct interval entry_harm(struct json_object *entry, const struct harm_kind *kind)
+/* `harm` omits a harm that did not occur, and has no value for one that was not measured. */
+static struct interval entry_harm(struct json_object *entry, const struct harm_kind *kind)
 {
     struct json_object *harm = field(entry, "harm");
     if (harm != NULL && field(harm, kind->key) == NULL)
         return (struct interval){0};
-    if (harm != NULL || kind->parts[0] != NULL)
-        return field_interval(harm, kind->key);
-    return field_interval(field(entry, "measures"), kind->earlier_path != NULL ? kind->earlier_path : kind->path);
+    return field_interval(harm, kind->key);
 }
 
 struct interval entry_interval(struct json_object *entry, const char *path)

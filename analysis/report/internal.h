@@ -14,7 +14,6 @@ bool entry_is_decided(struct json_object *entry);
 bool entry_is_missed(struct json_object *entry); /* one of its faults occurred in no run */
 /* Of the row, the measure or the harm with this path. The centre is NAN if the result does not record it. */
 struct interval entry_interval(struct json_object *entry, const char *path);
-struct interval entry_harm(struct json_object *entry, const struct harm_kind *kind);
 bool entry_has_stall(struct json_object *entry);
 
 /* ---- report_check.c: reports on the model checker ---- */

@@ -209,7 +209,7 @@ static char *property_mismatch(struct json_object *result, const char *name)
     return g_strdup("");
 }
 
-/* A run lists it in `broken`, and a check in `traces`. A check of format 1 has only its verdict. */
+/* A run lists it in `broken`, and a check in `traces`. */
 static bool property_is_violated(struct json_object *result, struct json_object *property)
 {
     const char *list = field(result, "broken") != NULL ? "broken" : "traces";
@@ -218,8 +218,7 @@ static bool property_is_violated(struct json_object *result, struct json_object 
         if (property_name_covers(field_text(property, "name"), field_text(item, "property")) &&
             field_is(item, "violation", "true"))
             return true;
-    return field(result, list) == NULL && result_outcome(result) == OUTCOME_FAILED &&
-           field_is(property, "promised", "true") && field_is(property, "broken", "true");
+    return false;
 }
 
 void property_results_add(const struct subject *subject)

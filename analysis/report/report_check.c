@@ -11,18 +11,9 @@
 #include "analysis/report/sections.h"
 #include "analysis/text/assertion.h"
 
-/* Format 1 has only `trace`. */
-static struct json_object *trace_at(struct json_object *result, guint index)
+static bool trace_is_violation(struct json_object *trace)
 {
-    if (field(result, "traces") != NULL)
-        return field_item(result, "traces", index);
-    return index == 0 ? field(result, "trace") : NULL;
-}
-
-static bool trace_is_violation(struct json_object *result, struct json_object *trace)
-{
-    return field(trace, "violation") != NULL ? field_is(trace, "violation", "true")
-                                             : result_outcome(result) == OUTCOME_FAILED;
+    return field_is(trace, "violation", "true");
 }
 
 static bool trace_is_bug(struct json_object *trace)
@@ -44,16 +35,16 @@ static char *model_assertion_words(struct json_object *trace)
 /* A permitted finding is no answer to a question of the scenario. An undecided fate is the reason for UNSURE. */
 static bool trace_is_aside(struct json_object *result, struct json_object *trace)
 {
-    return field_count(result, "asked") > 0 && !trace_is_violation(result, trace) && !trace_is_bug(trace) &&
+    return field_count(result, "asked") > 0 && !trace_is_violation(trace) && !trace_is_bug(trace) &&
            !properties_any(properties_and(properties_named(field_text(trace, "property")), PROPERTIES_OF_FATES));
 }
 
 /* The violation, or else the finding with the worst harm. */
 static struct json_object *trace_leading(struct json_object *result)
 {
-    struct json_object *leading = trace_at(result, 0), *trace;
-    for (guint i = 0; (trace = trace_at(result, i)) != NULL; i++)
-        if (trace_is_violation(result, trace) || trace_is_bug(trace) ||
+    struct json_object *leading = field_item(result, "traces", 0), *trace;
+    for (guint i = 0; (trace = field_item(result, "traces", i)) != NULL; i++)
+        if (trace_is_violation(trace) || trace_is_bug(trace) ||
             property_harm(field_text(trace, "property")).severity >
                 property_harm(field_text(leading, "property")).severity)
             leading = trace;
@@ -111,7 +102,7 @@ static void allowed_add(const struct subject *subject, struct json_object *trace
 
 static void found_add(const struct subject *subject, struct json_object *trace)
 {
-    bool violation = trace_is_violation(subject->result, trace), unpromised = field_is(trace, "promised", "false");
+    bool violation = trace_is_violation(trace), unpromised = field_is(trace, "promised", "false");
     struct property_harm harm = property_harm(field_text(trace, "property"));
     bool told = harm.severity != SEVERITY_NONE && !trace_is_aside(subject->result, trace);
     const char *why = field(trace, "promised") != NULL ? ", although the configuration guarantees it" : "";
@@ -552,7 +543,7 @@ void report_of_check(struct subject *subject)
 {
     struct report *report = subject->report;
     struct json_object *result = subject->result, *trace, *last = NULL;
-    for (guint i = 0; (trace = trace_at(result, i)) != NULL; i++, last = trace) {
+    for (guint i = 0; (trace = field_item(result, "traces", i)) != NULL; i++, last = trace) {
         found_add(subject, trace);
         guint first = report->blocks->len;
         counterexample_add(subject, trace);
@@ -578,7 +569,8 @@ void report_of_check(struct subject *subject)
     bounds_add(subject);
     property_results_add(subject);
     g_autofree char *file = g_strconcat(field_text(trace_leading(result), "property"), ".yaml", NULL);
-    bool is_main = trace_leading(result) == (result_outcome(result) >= OUTCOME_FAILED ? last : trace_at(result, 0));
+    bool is_main =
+        trace_leading(result) == (result_outcome(result) >= OUTCOME_FAILED ? last : field_item(result, "traces", 0));
     if (last != NULL && !run_failed && !trace_is_aside(result, trace_leading(result)))
         next_command_add(subject, "trace", is_main ? "" : file, "");
     repeat_add(subject, subject->source != NULL ? command_begin(subject, "check", subject_variant(subject))

@@ -118,7 +118,6 @@ static void branches_add(const struct subject *subject)
                    plural_ending(seeds), field_text(branches, "futures"));
 }
 
-/* Earlier releases drew no checks. */
 static void checks_add(const struct subject *subject)
 {
     struct json_object *checks = field(subject->result, "checks");
@@ -132,11 +131,9 @@ static void checks_add(const struct subject *subject)
                    skipped, plural_ending(skipped));
 }
 
-/* Earlier releases counted only the seeds with a loss. Their swarms counted none. */
 static double harm_seeds(struct json_object *risk, const struct harm_kind *kind)
 {
-    return kind == harm_kind_named("lost") ? field_number(risk, "runs_with_loss")
-                                           : field_number(field(risk, "runs_with_harm"), kind->key);
+    return field_number(field(risk, "runs_with_harm"), kind->key);
 }
 
 static void harms_add(const struct subject *subject)

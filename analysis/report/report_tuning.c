@@ -307,7 +307,7 @@ void report_of_tuning(struct subject *subject)
     bool maximize = field_is(subject->result, "tune.goal", "maximize");
     origin_add(subject, "%u candidate%s", count, plural_ending(count));
     origin_add(subject, "%s %s", maximize ? "maximize" : "minimize", path);
-    if (winner != NULL && field(winner, "expectations") == NULL) /* an older result has only the sentences */
+    if (winner != NULL && field(winner, "expectations") == NULL) /* without its details, the stored sentences serve */
         answers_copy(subject, "tune.conclusion", STATEMENT_PLAIN, "");
     else if (winner != NULL)
         answers_add(subject, winner, path);

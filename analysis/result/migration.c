@@ -77,6 +77,24 @@ static void entry_migrate(struct json_object *entry)
             flag_put(item, "faultless");
 }
 
+/* Formats 1 and 2 have at most one trace, and format 1 does not say whether it is a violation. */
+static void check_migrate(struct json_object *check)
+{
+    struct json_object *trace = field(check, "trace");
+    if (field(check, "traces") != NULL || field_type(trace) != FIELD_OBJECT)
+        return;
+    if (field(trace, "violation") == NULL && result_outcome(check) == OUTCOME_FAILED)
+        flag_put(trace, "violation");
+    member_copy(member_put(check, "traces", json_object_new_array()), NULL, trace, "");
+}
+
+/* Release 0.3.0 counted only the seeds with a loss. */
+static void risk_migrate(struct json_object *risk)
+{
+    if (field(risk, "runs_with_loss") != NULL && field(risk, "runs_with_harm") == NULL)
+        member_copy(member_put(risk, "runs_with_harm", json_object_new_object()), "lost", risk, "runs_with_loss");
+}
+
 static void audit_migrate(struct json_object *audit)
 {
     struct json_object *failure;
@@ -111,6 +129,9 @@ static void fields_migrate(struct json_object *result)
         entry_migrate(entry);
     if (result_kind(result) == RESULT_AUDIT)
         audit_migrate(result);
+    if (result_kind(result) == RESULT_CHECK)
+        check_migrate(result);
+    risk_migrate(field(result, "at_risk"));
 }
 
 static void names_migrate(struct json_object *result, const char *directory)
