@@ -334,34 +334,12 @@ struct timeline_fault {
     double begin, end;
 };
 
-/* The lines of marks above the curves, the worst harm first. */
-enum mark_lane {
-    LANE_LOST,
-    LANE_UNDELIVERED, /* messages.lost, which is a part of LANE_LOST, and only in the CSV file */
-    LANE_UNPROCESSED,
-    LANE_REJECTED,
-    LANE_PUBLISH,
-    LANE_DELIVERY,
-    LANE_ELECTION,
-    LANE_PUBLISH_STOP, /* stops are drawn in the lanes of their outages */
-    LANE_DELIVERY_STOP,
-    LANE_WORK, /* see marks_include_failing_work() */
-    LANE_WORK_STOP,
-    LANE_COUNT,
-};
-
-struct lane_mark { /* an outage, or the events of one window at the time of the first */
-    enum mark_lane lane;
-    double begin, end, count;
-};
-
 struct timeline_column {
     char *directory, *variant;
     GArray *rows;     /* struct timeline_point */
     GArray *faults;   /* struct timeline_fault */
     GArray *marks;    /* struct lane_mark; those of a lane are in the order of time */
     guint recorded;   /* bit per lane that the result records */
-    bool older;       /* timeline.csv has no marks; `marks` has the outages and failovers of result.json, if any */
     guint censored;   /* bit per lane of outages whose last one was cut short */
     double lost;      /* the row of the scorecard in this run; NAN: unknown */
     bool unprocessed; /* some unprocessed messages have no mark as lost ones */

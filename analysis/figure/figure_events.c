@@ -54,18 +54,17 @@ static char *outage_cause(struct json_object *result, const char *side, struct j
     return g_strdup(UNPROVED);
 }
 
-/* Results of earlier releases have only the windows in which requests failed. */
 static void outages_read(struct lanes *lanes, const struct result_variant *variant)
 {
     struct json_object *result = variant->result;
-    bool exact = field(result, "outage") != NULL;
     for (guint side = 0; side < G_N_ELEMENTS(sides); side++) {
-        struct json_object *of_side = field(field(result, exact ? "outage" : "availability"), sides[side]), *outage;
+        struct json_object *of_side = field(field(result, "outage"), sides[side]), *outage;
         g_autofree char *longest = g_strdup_printf("outage.%s.longest", sides[side]);
-        for (guint i = 0; (outage = field_item(of_side, exact ? "periods" : "outages", i)) != NULL; i++) {
+        for (guint i = 0; (outage = field_item(of_side, "periods", i)) != NULL; i++) {
             g_autofree char *cause = outage_cause(result, sides[side], outage);
             lanes->proved = lanes->proved || !g_str_equal(cause, UNPROVED);
-            lanes->censored = i + 1 == field_count(of_side, "periods") && run_is_cut(variant, longest, lanes->run.seed);
+            lanes->censored = i + 1 == field_count(of_side, "periods") && outages_are_exact(result) &&
+                              run_is_cut(variant, longest, lanes->run.seed);
             lane_bar(lanes, side + 1, cause, field_number(outage, "start"), field_number(outage, "end"));
         }
     }

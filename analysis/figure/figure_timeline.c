@@ -126,25 +126,19 @@ static void cells_write(GString *table, const struct timeline_point *row, guint 
 /* The rows of timeline.csv, for the CSV file of the figure. */
 static void table_points(GString *table, const GPtrArray *columns)
 {
-    g_string_append(table, "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length");
-    bool marks = false; /* older results keep their columns */
-    for (guint i = 0; i < columns->len; i++)
-        marks = marks || !((const struct timeline_column *)columns->pdata[i])->older;
-    if (marks)
-        marks_table_head(g_string_append(table, ",delivered"));
-    g_string_append(table, marks ? ",completion_p50,completion_p99\n" : "\n");
+    g_string_append(table, "variant,time,offered,confirmed,consumed,confirm_p50,confirm_p99,queue_length,delivered");
+    marks_table_head(table);
+    g_string_append(table, ",completion_p50,completion_p99\n");
     for (guint i = 0; i < columns->len; i++) {
         const struct timeline_column *column = columns->pdata[i];
         const struct timeline_point *rows = &g_array_index(column->rows, struct timeline_point, 0);
         guint next_mark = 0;
         for (guint row = 0; row < column->rows->len; row++) {
             csv_append(table, column->variant);
-            cells_write(table, &rows[row], ROW_TIME, marks ? ROW_DELIVERED : ROW_WAITING);
+            cells_write(table, &rows[row], ROW_TIME, ROW_DELIVERED);
             double end = row + 1 < column->rows->len ? rows[row + 1].values[ROW_TIME] : INFINITY;
-            if (marks) {
-                marks_table_row(table, column, end, &next_mark);
-                cells_write(table, &rows[row], ROW_COMPLETION_P50, ROW_COMPLETION_P99);
-            }
+            marks_table_row(table, column, end, &next_mark);
+            cells_write(table, &rows[row], ROW_COMPLETION_P50, ROW_COMPLETION_P99);
             g_string_append_c(table, '\n');
         }
     }

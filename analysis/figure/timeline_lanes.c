@@ -328,22 +328,22 @@ static bool columns_ran_late(const GPtrArray *columns, double visible_s)
 
 static void lanes_note(struct drawing *drawing, const GPtrArray *columns, guint shown)
 {
-    guint older = 0, without_outages = 0;
+    guint unmarked = 0, without_outages = 0;
     for (guint i = 0; i < columns->len; i++) {
         const struct timeline_column *column = columns->pdata[i];
-        older += column->older;
+        unmarked += !lane_is_recorded(column, LANE_UNDELIVERED);
         without_outages += !lane_is_recorded(column, LANE_PUBLISH);
     }
     if (shown != 0)
         figure_note(drawing, "Right: the number of events, or the longest outage.");
-    if (older > 0)
+    if (unmarked > 0)
         figure_note(
             drawing,
             "%s not record when messages were lost, rejected or delivered, so the plot cannot mark them. It shows "
             "processed messages%s.",
-            older == columns->len ? "This result of an earlier release does" : "The results of an earlier release do",
-            without_outages == older ? "; the outages and elections of this seed are not recorded either"
-                                     : ", outages rounded to windows, and only the elections of failovers");
+            unmarked == columns->len ? "This result does" : "Some results do",
+            without_outages == unmarked ? "; the outages and elections of this seed are not recorded either"
+                                        : ", outages rounded to windows, and only the elections of failovers");
     if (columns_lack_outages(columns))
         figure_note(drawing, "The result keeps only the %d longest outages of each kind.", OUTAGES_LISTED);
 }

@@ -2,7 +2,7 @@
  * and rejected messages, outages and elections.
  *
  * The marks come from timeline.csv, because the result.json of a variant can describe another seed than the timeline of
- * its comparison. Older results have only the outages and failovers of result.json. */
+ * its comparison. */
 #include <math.h>
 #include <string.h>
 
@@ -11,19 +11,18 @@
 
 static const struct {
     const char *column, *first; /* in timeline.csv: the count and the time of the first; without `first`, the outages */
-    const char *older;          /* the list in result.json */
 } lanes[LANE_COUNT] = {
-    [LANE_LOST] = {"lost_total", "lost_total_at", NULL},
-    [LANE_UNDELIVERED] = {"lost", "lost_at", NULL},
-    [LANE_UNPROCESSED] = {"unprocessed", "unprocessed_at", NULL},
-    [LANE_REJECTED] = {"rejected", "rejected_at", NULL},
-    [LANE_PUBLISH] = {"publish_outages", NULL, "availability.publish.outages"},
-    [LANE_DELIVERY] = {"delivery_outages", NULL, "availability.delivery.outages"},
-    [LANE_ELECTION] = {"elections", "elections_at", "failover"},
-    [LANE_PUBLISH_STOP] = {"publish_stops", NULL, NULL},
-    [LANE_DELIVERY_STOP] = {"delivery_stops", NULL, NULL},
-    [LANE_WORK] = {"work_outages", NULL, NULL},
-    [LANE_WORK_STOP] = {"work_stops", NULL, NULL},
+    [LANE_LOST] = {"lost_total", "lost_total_at"},
+    [LANE_UNDELIVERED] = {"lost", "lost_at"},
+    [LANE_UNPROCESSED] = {"unprocessed", "unprocessed_at"},
+    [LANE_REJECTED] = {"rejected", "rejected_at"},
+    [LANE_PUBLISH] = {"publish_outages", NULL},
+    [LANE_DELIVERY] = {"delivery_outages", NULL},
+    [LANE_ELECTION] = {"elections", "elections_at"},
+    [LANE_PUBLISH_STOP] = {"publish_stops", NULL},
+    [LANE_DELIVERY_STOP] = {"delivery_stops", NULL},
+    [LANE_WORK] = {"work_outages", NULL},
+    [LANE_WORK_STOP] = {"work_stops", NULL},
 };
 
 /* ---- reading ---- */
@@ -95,33 +94,14 @@ int mark_order(gconstpointer left, gconstpointer right)
     return (one > other) - (one < other);
 }
 
-static void older_marks_add(struct timeline_column *column, enum mark_lane lane, struct json_object *list)
-{
-    struct json_object *entry;
-    for (guint i = 0; (entry = field_item(list, "", i)) != NULL; i++) {
-        double elected = field_number(entry, "at") + field_number(entry, "elected");
-        mark_add(column, lane == LANE_ELECTION
-                             ? (struct lane_mark){lane, elected, elected, 1}
-                             : (struct lane_mark){lane, field_number(entry, "start"), field_number(entry, "end"), 1});
-    }
-    column->recorded |= 1u << lane;
-}
-
 /* NULL: the results do not have the variant of this column. */
-static const struct result_variant *column_variant(const struct timeline_column *column, const struct results *results,
-                                                   bool *ret_same_seed)
+static const struct result_variant *column_variant(const struct timeline_column *column, const struct results *results)
 {
     g_autofree char *own = g_build_filename(column->directory, column->variant, NULL);
     for (guint i = 0; i < results->variants->len; i++) {
         const struct result_variant *variant = results->variants->pdata[i];
-        *ret_same_seed = g_strcmp0(variant->directory, column->directory) == 0;
-        if (!*ret_same_seed && g_strcmp0(variant->directory, own) != 0)
-            continue;
-        guint matches = 0;
-        for (guint at = 0; at < results->comparisons->len; at++)
-            matches += field_is(results->comparisons->pdata[at], "seed", field_text(variant->result, "seed"));
-        *ret_same_seed = *ret_same_seed || matches == results->comparisons->len;
-        return variant;
+        if (g_strcmp0(variant->directory, column->directory) == 0 || g_strcmp0(variant->directory, own) == 0)
+            return variant;
     }
     return NULL;
 }
@@ -134,29 +114,9 @@ static bool load_ends_in_fault(const struct timeline_column *column)
     return active;
 }
 
-/* Results of 0.5.0 and earlier have the times of only two kinds of losses. They serve if they are all of them. */
-static void older_losses_add(struct timeline_column *column)
-{
-    g_autoptr(GArray) losses = g_array_new(FALSE, FALSE, sizeof(struct lane_mark));
-    double count = 0;
-    for (guint i = 0; i < column->marks->len; i++) {
-        struct lane_mark mark = *mark_at(column, i);
-        if (mark.lane != LANE_UNDELIVERED && (mark.lane != LANE_UNPROCESSED || column->unprocessed))
-            continue;
-        mark.lane = LANE_LOST;
-        count += mark.count;
-        g_array_append_val(losses, mark);
-    }
-    if (count != column->lost)
-        return;
-    g_array_append_vals(column->marks, losses->data, losses->len);
-    column->recorded |= 1u << LANE_LOST;
-}
-
 void marks_complete(struct timeline_column *column, const struct results *results)
 {
-    bool same_seed = false;
-    const struct result_variant *variant = column_variant(column, results, &same_seed);
+    const struct result_variant *variant = column_variant(column, results);
     struct json_object *result = variant != NULL ? variant->result : NULL;
     column->load_end = field_number(result, "time.load");
     column->repair = column->completion_repair = INFINITY;
@@ -173,16 +133,12 @@ void marks_complete(struct timeline_column *column, const struct results *result
         column->lost = run_measure(variant, score_rows[SCORE_LOST].path, shown);
         column->unprocessed = run_measure(variant, "messages.discarded", shown) > 0 ||
                               run_measure(variant, "messages.in_progress", shown) > 0;
+        struct json_object *run = shown == shown_run_stored(variant).seed ? result : NULL;
+        column->recorded |= marks_migrate(column->marks, column->recorded, column->lost, column->unprocessed, run);
         column->unconfirmed = run_lacks_confirms(variant, shown);
         for (guint row = 0; row < column->rows->len && column->unconfirmed; row++)
             g_array_index(column->rows, struct timeline_point, row).values[ROW_CONFIRMED] = NAN;
     }
-    column->older = !lane_is_recorded(column, LANE_UNDELIVERED);
-    if (!lane_is_recorded(column, LANE_LOST))
-        older_losses_add(column);
-    for (enum mark_lane lane = 0; same_seed && lane < LANE_COUNT; lane++)
-        if (!lane_is_recorded(column, lane) && lanes[lane].older != NULL && field(result, lanes[lane].older) != NULL)
-            older_marks_add(column, lane, field(result, lanes[lane].older));
     g_array_sort(column->marks, mark_order);
 }
 

@@ -452,12 +452,10 @@ static void periods_write(struct json *json, const char *key, struct json_object
     json_close(json, ']');
 }
 
-/* Results of earlier releases have no stops, or only the outages of `availability`, in whole windows. */
 static void outages_write(struct json *json, struct json_object *result)
 {
-    bool exact = field(result, "outage") != NULL;
-    json_bool(json, "exact", exact);
-    periods_write(json, "outages", field(result, exact ? "outage" : "availability"), exact ? "periods" : "outages");
+    json_bool(json, "exact", outages_are_exact(result));
+    periods_write(json, "outages", field(result, "outage"), "periods");
     if (field(result, "outage.publish.stops") != NULL)
         periods_write(json, "stops", field(result, "outage"), "stops");
 }

@@ -56,7 +56,7 @@ struct over_runs summary_of_queue(struct json_object *result, const char *queue,
 bool outages_are_exact(struct json_object *result)
 {
     struct json_object *entry = field_item(result, result_entries_key(result), 0);
-    return field(result, "outage") != NULL ||
+    return (field(result, "outage") != NULL && field(result, "outage.windowed") == NULL) ||
            json_object_object_get_ex(field(entry, "measures"), "outage.publish.longest", NULL);
 }
 

@@ -1,4 +1,5 @@
-/* Reconstructs the `summary` and the list `broken` of a run of release 0.3.0 or earlier, as far as its files tell them. */
+/* Reconstructs the `summary`, the list `broken` and the periods of `outage` for a run of release 0.3.0 or earlier, as
+ * far as its files tell them. Its outages are series of failed windows, which `outage.windowed` says. */
 #include "analysis/result/migration.h"
 
 #include <json-c/json.h>
@@ -67,6 +68,8 @@ static void outages_migrate(struct json_object *summary, struct json_object *res
     if (!each)
         queue_outages_migrate(list, result, result, "all", side);
     member_put(counts, "outages", json_object_new_int64(field_count(list, "") - before));
+    member_copy(member_put(field(result, "outage"), side, json_object_new_object()), "periods",
+                field(field(result, "availability"), side), "outages");
 }
 
 /* Formats 1 and 2 do not tell which of the broken properties were violated. */
@@ -98,6 +101,7 @@ void summary_migrate(struct json_object *result)
     struct json_object *summary = member_put(result, "summary", json_object_new_object());
     member_put(summary, "lists_of_one_run", json_object_new_boolean(field_number(result, "runs") > 1));
     member_put(summary, "outages", json_object_new_array());
+    flag_put(member_put(result, "outage", json_object_new_object()), "windowed");
     outages_migrate(summary, result, "publish");
     outages_migrate(summary, result, "delivery");
     properties_migrate(result, member_put(summary, "tests", json_object_new_object()));
