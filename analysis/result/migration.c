@@ -3,6 +3,7 @@
  * they do not follow changes of wording. */
 #include "analysis/result/migration.h"
 
+#include <math.h>
 #include <string.h>
 
 #include <json-c/json.h>
@@ -88,11 +89,14 @@ static void check_migrate(struct json_object *check)
     member_copy(member_put(check, "traces", json_object_new_array()), NULL, trace, "");
 }
 
-/* Release 0.3.0 counted only the seeds with a loss. */
+/* Release 0.3.0 counted only the seeds with a loss, so a hunt that a later release resumed has too few of them. */
 static void risk_migrate(struct json_object *risk)
 {
-    if (field(risk, "runs_with_loss") != NULL && field(risk, "runs_with_harm") == NULL)
-        member_copy(member_put(risk, "runs_with_harm", json_object_new_object()), "lost", risk, "runs_with_loss");
+    if (!(field_number(risk, "runs_with_loss") > fmax(0, field_number(risk, "runs_with_harm.lost"))))
+        return;
+    if (field_type(field(risk, "runs_with_harm")) != FIELD_OBJECT)
+        member_put(risk, "runs_with_harm", json_object_new_object());
+    member_copy(field(risk, "runs_with_harm"), "lost", risk, "runs_with_loss");
 }
 
 static void audit_migrate(struct json_object *audit)
@@ -131,7 +135,6 @@ static void fields_migrate(struct json_object *result)
         audit_migrate(result);
     if (result_kind(result) == RESULT_CHECK)
         check_migrate(result);
-    risk_migrate(field(result, "at_risk"));
 }
 
 static void names_migrate(struct json_object *result, const char *directory)
@@ -148,6 +151,7 @@ void result_migrate(struct json_object *result, const char *directory)
 {
     if (kind_migrate(result))
         fields_migrate(result);
+    risk_migrate(field(result, "at_risk"));
     if (is_run(result))
         summary_migrate(result);
     if (stored_json_format(result) <= FORMAT_NARROW)

@@ -68,8 +68,6 @@ static void outages_migrate(struct json_object *summary, struct json_object *res
     if (!each)
         queue_outages_migrate(list, result, result, "all", side);
     member_put(counts, "outages", json_object_new_int64(field_count(list, "") - before));
-    member_copy(member_put(field(result, "outage"), side, json_object_new_object()), "periods",
-                field(field(result, "availability"), side), "outages");
 }
 
 /* Formats 1 and 2 do not tell which of the broken properties were violated. */
@@ -94,14 +92,25 @@ static void properties_migrate(struct json_object *result, struct json_object *t
     }
 }
 
+static void periods_migrate(struct json_object *result)
+{
+    struct json_object *outage = member_put(result, "outage", json_object_new_object());
+    flag_put(outage, "windowed");
+    member_copy(member_put(outage, "publish", json_object_new_object()), "periods", result,
+                "availability.publish.outages");
+    member_copy(member_put(outage, "delivery", json_object_new_object()), "periods", result,
+                "availability.delivery.outages");
+}
+
 void summary_migrate(struct json_object *result)
 {
+    if (field(result, "outage") == NULL)
+        periods_migrate(result);
     if (field(result, "summary") != NULL)
         return;
     struct json_object *summary = member_put(result, "summary", json_object_new_object());
     member_put(summary, "lists_of_one_run", json_object_new_boolean(field_number(result, "runs") > 1));
     member_put(summary, "outages", json_object_new_array());
-    flag_put(member_put(result, "outage", json_object_new_object()), "windowed");
     outages_migrate(summary, result, "publish");
     outages_migrate(summary, result, "delivery");
     properties_migrate(result, member_put(summary, "tests", json_object_new_object()));

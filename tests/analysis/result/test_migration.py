@@ -64,3 +64,10 @@ def test_the_sentence_of_a_point_becomes_its_reason(crashq, sentence, reason):
     with edited(crashq, "0.3.0", "sweep") as sweep:
         sweep["points"][0]["failure"] = sentence
     assert verdict_line(crashq) == "FAIL  network.latency = 1ms: " + reason
+
+
+@pytest.mark.parametrize("counted", [{}, {"runs_with_harm": {"lost": 1}}], ids=["as stored", "resumed later"])
+def test_a_hunt_keeps_its_seeds_with_a_loss(crashq, counted):
+    with edited(crashq, "0.3.0", "hunt") as hunt:
+        hunt["at_risk"] |= counted
+    assert "lost in 2 of 2 seeds" in crashq("report", "old").stdout
