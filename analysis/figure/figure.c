@@ -67,8 +67,8 @@ bool variants_all_have(const struct results *results, const char *path)
 const char *figure_measure(const struct results *results, const char *path)
 {
     const struct harm_kind *harm = harm_kind_at(path);
-    if (harm != NULL && harm->earlier_path != NULL && !variants_all_have(results, "outage.min_length"))
-        return harm->earlier_path;
+    if (harm != NULL && harm->windowed_path != NULL && !variants_all_have(results, "outage.min_length"))
+        return harm->windowed_path;
     return path;
 }
 

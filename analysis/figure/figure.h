@@ -84,7 +84,7 @@ void settings_heading_write(struct drawing *drawing, const GPtrArray *keys);
 /* The point of a combination of a sweep; otherwise the result of the variant. */
 struct json_object *variant_entry(const struct results *results, const struct result_variant *variant);
 bool variants_all_have(const struct results *results, const char *path);
-/* The measure to draw for a default path: results of earlier releases have outages only in whole windows. */
+/* The measure to draw for a default path: without exact outages, it is the longest series of failed windows. */
 const char *figure_measure(const struct results *results, const char *path);
 /* As measure_find_as(), but a short name such as `lost` is its row of the scorecard. */
 char *figure_measure_find(const char *written, bool windowed, char **ret_problem);
@@ -267,7 +267,7 @@ struct shown_run {
 struct shown_run shown_run_of(const struct results *results, const struct result_variant *variant);
 /* The same for a timeline, which shows the `typical_seed` of a comparison if that has one. */
 struct shown_run shown_run_typical(const struct results *results, const struct result_variant *variant);
-/* The run in the folder of the variant, for results of earlier releases that lack the details of the first seed. */
+/* The run in the folder of the variant, which can have another seed than its comparison. */
 struct shown_run shown_run_stored(const struct result_variant *variant);
 /* Names the seed in the caption. `runs` has one for each variant. */
 void shown_runs_report(struct drawing *drawing, const struct results *results, const struct shown_run *runs);
@@ -349,7 +349,7 @@ struct timeline_column {
     double completion_repair; /* the same from end to end */
 };
 
-/* The number in a column of timeline.csv that older results lack. NAN: there is none. */
+/* The number in an optional column of timeline.csv. NAN: there is none. */
 double row_added_number(const struct csv_row *row, const char *name);
 const char *row_added_text(const struct csv_row *row, const char *name); /* NULL: there is none */
 /* Adds the marks of a row of timeline.csv. Returns NULL, or why the row is wrong. */

@@ -150,7 +150,7 @@ static const char *no_failover_words(const struct lanes *lanes, const struct res
     return elected && alone && !leader_changed(variant, lanes->run.seed) ? "old leader re-elected" : "none";
 }
 
-/* The object with the list `failover`. Comparisons of earlier releases lack that list. */
+/* The object with the optional list `failover`. */
 static struct json_object *run_object(const struct result_variant *variant, const struct shown_run *run)
 {
     return run->entry != NULL ? run->entry : variant->result;

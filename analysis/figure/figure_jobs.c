@@ -83,10 +83,9 @@ int figure_jobs(struct drawing *drawing, const struct results *results)
     }
     table_end(drawing);
     if (stacks.used_states == 0 || drawing->measures != NULL) {
-        figure_refuse(drawing,
-                      drawing->measures != NULL
-                          ? "the 'jobs' plot takes no --measure"
-                          : "the results have no times of jobs, which only simulations since release 0.8 record");
+        figure_refuse(drawing, drawing->measures != NULL
+                                   ? "the 'jobs' plot takes no --measure"
+                                   : "the results have no times of jobs, which only a new simulation records");
         return EXIT_USAGE;
     }
     stacks_script(&stacks, rows);

@@ -1,7 +1,7 @@
 /* Writes a trade-off as CSV, with a row for each variant and three columns for each measure: value, low and high.
  *
  * Without --measure, crashq chooses what to plot, and releases choose differently. Programs read the columns by name,
- * so the plotted measures are followed by all those from which 0.5.0 chose. */
+ * so the plotted measures are followed by a fixed set of harms and costs. */
 #include "analysis/figure/tradeoff_table.h"
 
 #include <math.h>

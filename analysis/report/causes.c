@@ -53,7 +53,7 @@ static char *moment_words(double seconds)
     return g_strdup_printf("at %.10g s", round(seconds * steps) / steps);
 }
 
-/* Earlier releases stored no action. */
+/* A fault without a known action is told by its name. */
 char *injected_fault_words(struct json_object *fault)
 {
     g_autofree char *time = moment_words(field_number(fault, "start"));

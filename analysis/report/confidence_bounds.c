@@ -11,7 +11,7 @@
 
 enum { RUNS_FOR_BOUND = 10 }; /* fewer runs leave a chance of over 25 % */
 
-/* NAN: an earlier release wrote the result. */
+/* NAN: the result does not record it. */
 static double runs_that_count(struct json_object *entry)
 {
     return field_number(entry, "struck.counted");

@@ -6,7 +6,7 @@
 
 /* These read the member `changes`, or `worse`. The caller frees each text. */
 char *changes_arguments(struct json_object *plan);  /* "--set queues.q.ttl=10s" */
-char *changes_costs(struct json_object *plan);      /* "": an earlier release has stored none */
+char *changes_costs(struct json_object *plan);      /* "": no change has one */
 char *side_effects_words(struct json_object *plan); /* "": nothing got worse */
 
 /* Of a run, a variant or a hunt, without a capital and a full stop. NULL: it has no fix. */

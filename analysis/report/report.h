@@ -119,7 +119,7 @@ extern const struct page_format page_formats[]; /* ends with a NULL name */
 /* ---- outcomes.c ---- */
 
 enum outcome_kind expectation_outcome(struct json_object *expectation);
-/* "Expected: ... Seen: ..." of a broken property; "" if an earlier release has not stored them. The caller frees it. */
+/* "Expected: ... Seen: ..." of a broken property; "" if the result lacks them. The caller frees it. */
 char *mismatch_words(struct json_object *broken);
 /* Adds the two sentences as blocks. */
 void mismatch_add(struct report *report, struct json_object *broken);

@@ -244,7 +244,7 @@ static void actions_add(struct report *report, struct json_object *trace, const 
                CRASHQ_VERSION);
 }
 
-/* Earlier releases did not store the story. The caller puts it. */
+/* A trace without a stored story is replayed. The caller puts it. */
 static struct json_object *story_get(const struct subject *subject, struct json_object *trace)
 {
     if (field(trace, "story") != NULL || subject->wishes.replayer == NULL)
@@ -283,7 +283,7 @@ void check_story_add(const struct subject *subject)
 
 /* ---- the covered schedules ---- */
 
-/* " (kill, power-off or disconnect)". Earlier releases did not store them. */
+/* " (kill, power-off or disconnect)", if the result lists them. */
 static void fault_kinds_append(GString *text, struct json_object *result, double faults)
 {
     guint count = field_count(result, "fault_kinds");

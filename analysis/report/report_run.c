@@ -96,7 +96,7 @@ static void answers_add(const struct subject *subject)
     run_answers_add(subject, RUN_SENTENCES_MAX - taken);
     if (*mismatch != '\0')
         report_add(subject->report, BLOCK_ANSWER, "%s", mismatch);
-    if (field_number(result, "runs") > summary_runs(result)) /* the folder of a variant, from an earlier release */
+    if (field_number(result, "runs") > summary_runs(result))
         report_labelled(subject->report, BLOCK_ANSWER, "note", "This folder has the measures of only seed %s.",
                         field_text(result, "seed"));
     replicas_add(subject);

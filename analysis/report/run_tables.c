@@ -15,7 +15,7 @@ static char *mean_words(struct json_object *result, const char *path)
     return over_runs_mean_words(&over, measure_unit_at(path));
 }
 
-/* A value of `measures:` in the scenario. Earlier releases have it only in repro.yaml. */
+/* A value of `measures:` in the scenario, from the summary or else from repro.yaml. */
 static char *setting_words(const struct subject *subject, const char *key, enum measure_unit unit)
 {
     double value = field_number(field(subject->result, "summary.settings"), key);
@@ -277,7 +277,7 @@ static void backlog_add(const struct subject *subject)
                    field(backlog, "gone") != NULL ? gone : "not gone at the end", field_text(backlog, "seed"));
 }
 
-/* Earlier releases counted only the losses between confirm and delivery. */
+/* Without a total, only the losses between confirm and delivery are known. */
 static const char *lost_path(struct json_object *result)
 {
     return field(result, "messages.lost_total") != NULL ? "messages.lost_total" : "messages.lost";

@@ -65,7 +65,7 @@ static void row_write(GString *out, const char *title, const struct scorecard_co
     interval_write(out, column->card.runs, value);
 }
 
-/* A row that neither an episode nor exposure showed has only its interval. Older results lack the operator's row. */
+/* A row that neither an episode nor exposure showed has only its interval. Two rows are optional. */
 static void estimate_write(GString *out, const char *title, struct json_object *estimate)
 {
     for (enum period_id row = 0; row < PERIOD_ROWS; row++) {

@@ -2,7 +2,7 @@
  * so reports and figures see the current fields. A fact that no step can derive stays absent, like any optional field.
  *
  * result_migrate() runs the steps that need only result.json and the scenario. runs_migrate() runs those that need the
- * values of each run. */
+ * values of each run. marks_migration.c completes a timeline.csv. */
 #ifndef CRASHQ_RESULT_MIGRATION_H
 #define CRASHQ_RESULT_MIGRATION_H
 
@@ -39,8 +39,8 @@ void summary_migrate_runs(struct json_object *result, const struct result_varian
 /* ---- verdict_migration.c ---- */
 
 void verdict_migrate(struct json_object *result);
-/* Revises the verdict of an entry that has its scorecard, and with it the verdict of the result. The entry is a variant,
- * a point or the result itself. `run` is the result.json in the folder of a variant. */
+/* Revises the verdict of an entry that has its scorecard, and with it the verdict of the result. The entry is a
+ * variant, a point or the result itself. `run` is the result.json in the folder of a variant. */
 void verdict_migrate_entry(struct json_object *result, struct json_object *entry, struct json_object *run);
 
 #endif

@@ -1,5 +1,6 @@
 /* Reads the `summary` in the result.json of `crashq run` for reports. The other measures in that file are those of one
- * run. The summary covers all runs: it has an entry for each measure that differs between them, their longest outages, and the number of tests of each property (a guarantee of the broker). */
+ * run. The summary covers all runs: it has an entry for each measure that differs between them, their longest outages,
+ * and the number of tests of each property (a guarantee of the broker). */
 #include "analysis/result/result.h"
 
 #include <math.h>

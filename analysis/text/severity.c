@@ -61,9 +61,9 @@ const struct harm_kind harm_kinds[HARM_KINDS] = {
     {"delivery_delay", SEVERITY_DELAYED, "delay of single deliveries", "Some deliveries came late",
      .path = "outage.delivery.longest_delay"},
     {"publish_outage", SEVERITY_UNAVAILABLE, "publishing outage", "Publishing had outages", "outage.publish.longest",
-     .earlier_path = "availability.publish.max_outage"},
+     .windowed_path = "availability.publish.max_outage"},
     {"delivery_outage", SEVERITY_UNAVAILABLE, "delivery outage", "Delivery had outages", "outage.delivery.longest",
-     .earlier_path = "availability.delivery.max_outage"},
+     .windowed_path = "availability.delivery.max_outage"},
     {"downtime", SEVERITY_UNAVAILABLE, "unnoticed downtime", "A queue had unnoticed downtime",
      .path = "system.downtime"},
 };

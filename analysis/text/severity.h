@@ -26,8 +26,8 @@ struct harm_kind {
     enum severity severity;
     const char *noun, *sentence; /* "lost messages", "Confirmed messages were lost" */
     const char *path, *parts[HARM_PARTS_MAX];
-    const char *earlier_path; /* for results that lack `path`; NULL: none */
-    bool repeats;             /* other kinds of its severity count the same messages, so it is no part of their sum */
+    const char *windowed_path; /* for results that lack `path`; NULL: none */
+    bool repeats;              /* other kinds of its severity count the same messages, so it is no part of their sum */
 };
 
 /* Whether its amount is a length in seconds. Otherwise it is a number of messages. */

@@ -147,7 +147,7 @@ struct json_object *record_parse(const char *text)
     return valid ? g_steal_pointer(&record) : NULL;
 }
 
-/* The records of older releases name no mistake. */
+/* A record without problems has a key, but names no mistake. */
 static char *problem_key(struct json_object *problem)
 {
     return g_strconcat(field_is(problem, "accepted", "true") ? "accepted " : "", field_text(problem, "outcome"), " ",
