@@ -7,7 +7,7 @@
  * A part is the original or one result. It has a task for each branch of its route. A record is freed when its job has
  * succeeded and no consumer has anything left to do for it, so a message without a record is a duplicate.
  *
- * In a backlog, most jobs have only been published. Such a job is parked: two times replace its record, until the next
+ * In a backlog, most jobs have only been published. Such a job is parked: three times replace its record, until the next
  * lookup rebuilds it. */
 #ifndef CRASHQ_JOBS_RECORDS_H
 #define CRASHQ_JOBS_RECORDS_H
@@ -64,7 +64,7 @@ struct job_message {
             bool crashed;       /* its worker died before the answer */
         };
         struct {
-            int64_t due_ns, queued_ns;
+            int64_t due_ns, queued_ns, previous_due_ns;
         } parked;
     };
 };
@@ -84,7 +84,8 @@ struct job_record {
     struct job_part *parts;      /* the original, and then the results */
     const struct job_task *last; /* its success completed the job; NULL: the job is not done */
     int64_t confirmed_ns, started_ns;
-    uint32_t source; /* the producer group */
+    int64_t previous_due_ns; /* of the job that its group made before it; 0: none */
+    uint32_t source;         /* the producer group */
     uint32_t attempts, failed_attempts;
     uint32_t awaited; /* the answer to the original, and the tasks that retain the record */
     bool missed;      /* belongs to the reader */

@@ -28,6 +28,9 @@ bool expectation_accepts(const struct scenario_expectation *expectation, double 
 enum outcome_kind expectation_verdict(const struct scenario_expectation *expectation, double value,
                                       struct value_range range);
 
+/* The messages that a producer group has attempted. */
+double producer_attempts(const struct measures *run, const struct scenario_producer *producer);
+
 /* expect_thresholds.c: sets the thresholds of a result from its deciding run. */
 void expectation_thresholds_find(struct expectation_result *result, const struct scenario *scenario,
                                  const struct measures *run);

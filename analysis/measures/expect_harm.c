@@ -76,7 +76,7 @@ static struct measure plain_harm(const struct scenario *scenario, const struct m
 {
     struct measure processing = measures_get(run, "outage.processing");
     if (g_str_equal(kind->key, "delivery_outage") && !isnan(processing.value))
-        return with_failing_work(scenario, run, processing);
+        return with_failing_work(run, processing);
     if (g_str_equal(kind->key, "delivery_delay") && !isnan(processing.value))
         narrow.value = fmax(consumer_delay(scenario, run), narrow.value);
     if (g_str_equal(kind->key, "discarded")) {

@@ -68,10 +68,8 @@ void failing_work_free(struct failing_work *work)
 {
     if (work == NULL)
         return;
-    for (uint32_t queue = 0; queue <= work->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; queue <= work->scenario->queue_count; queue++)
         g_array_unref(work->queues[queue].stops);
-        g_clear_pointer(&work->queues[queue].parts.list, g_array_unref);
-    }
     g_free(work->dependencies);
     g_free(work->flows);
     g_free(work->workers);

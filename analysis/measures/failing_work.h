@@ -40,11 +40,10 @@ struct worker_call {
 
 struct queue_work {
     int64_t patience_ns; /* how long calls may fail or hang at a busy dependency */
-    GArray *stops;       /* united; after work_outages_join(), with all delivery outages */
+    GArray *stops;       /* united */
     unsigned censored;   /* the bits of enum censor_reason */
     int64_t censored_ns; /* they apply unless another stop was longer than this */
     uint64_t given_up;
-    struct stops parts; /* set by work_outages_join() */
 };
 
 struct failing_work {
@@ -69,11 +68,12 @@ void failing_work_end(const struct recorder *recorder);
 
 /* ---- work_outages.c ---- */
 
-/* After failing_work_end(), for each queue: joins its stops with its delivery `outages`, and with the standstills that
- * stops_settle() is about to consume. */
+/* After failing_work_end(), for each queue: joins its stops and unserved jobs with its delivery `outages`, and with the
+ * standstills that stops_settle() is about to consume. */
 void work_outages_join(const struct recorder *recorder, uint32_t queue, const GArray *outages, const GArray *faults);
-/* The longest outages of all queues together, or the stops within them. The caller frees the list. */
-struct outages work_periods_listed(const struct failing_work *work, bool stops);
+/* The longest outages of all queues together, or the stops within them. The list is empty if there are neither
+ * dependencies nor periods with unserved jobs. The caller frees it. */
+struct outages work_periods_listed(const struct recorder *recorder, bool stops);
 
 double measured_work_outage(const struct measured_run *run);
 double measured_work_uptime(const struct measured_run *run);

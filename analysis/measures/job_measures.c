@@ -6,6 +6,7 @@
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/overload.h"
+#include "analysis/measures/unserved_jobs.h"
 
 /* These changes begin a wait, or judge one. The others matter only during a wait. */
 static void delivery_changed(void *recorder, struct job_delivery *delivery, enum delivery_change change, int64_t now_ns)
@@ -30,6 +31,7 @@ static void job_closed(void *context, const struct job_record *record, const str
     if (recorder->guest != UINT32_MAX)
         return;
     job_totals_add(recorder->job_totals, record, job);
+    unserved_jobs_add(recorder, record, job);
     if (recorder->usage != NULL)
         attempt_usage_job(recorder->usage, record);
     if (recorder->failing_work != NULL)

@@ -5,6 +5,7 @@
 
 #include "analysis/measures/timeline.h"
 #include "analysis/text/numbers.h"
+#include "models/base/rate_curve.h"
 
 enum { GAPS_TO_MEET = 2 }; /* a fault that lasts for so many gaps usually meets a message */
 
@@ -12,6 +13,16 @@ double producer_steady_rate(const struct scenario_producer *producer)
 {
     bool steady = producer->messages == 0 && producer->arrivals <= ARRIVALS_PERIODIC;
     return steady ? producer->count / in_seconds(MAX(1, variate_mean(&producer->interval))) : 0;
+}
+
+double producer_least_rate(const struct scenario_producer *producer)
+{
+    if (producer->curve == NULL || producer->messages != 0)
+        return producer_steady_rate(producer);
+    double least = INFINITY;
+    for (uint32_t i = 0; i < producer->curve->count; i++)
+        least = fmin(least, producer->curve->points[i].rate);
+    return producer->count * least;
 }
 
 bool load_is_steady(const struct scenario *scenario)

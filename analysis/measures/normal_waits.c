@@ -232,7 +232,17 @@ static bool delivery_wait_counts(const struct recorder *recorder, struct message
     return span_ns(span) >= serving->thresholds.least_ns;
 }
 
-/* Start-up is warm-up: the first election until the producer has found the leader, and the first join of a consumer
+/* Consumers that first try another node back off before they find the leader. The cold start of an autoscaler is not
+ * part of the start-up, because it recurs. */
+static bool awaits_first_consumer(const struct recorder *recorder, const struct message_wait *wait)
+{
+    const struct scenario *scenario = recorder->scenario;
+    int64_t found_ns = wait->producer->traffic->serving.first_delivery_ns;
+    return wait->side == SIDE_DELIVERY && wait->since_ns < found_ns && found_ns <= scenario->deadline_ns &&
+           scenario->node_count > 1 && !scenario->has_autoscaling;
+}
+
+/* Start-up is warm-up: the first election until the clients have found the leader, and the first join of a consumer
  * group. That takes up to one transit time each to elect its coordinator, to join and to fetch. A start-up that also
  * misses the deadline is an outage. */
 static bool is_warm_up(const struct recorder *recorder, const struct message_wait *wait)
@@ -243,7 +253,7 @@ static bool is_warm_up(const struct recorder *recorder, const struct message_wai
         wait->until_ns - wait->since_ns > MAX(recorder->scenario->deadline_ns, joined_ns))
         return false;
     bool joins = producer->traffic->counts.logs && wait->side == SIDE_DELIVERY && wait->until_ns <= joined_ns;
-    if (joins || wait->since_ns < watch_of(recorder, producer)->startup.end_ns)
+    if (joins || awaits_first_consumer(recorder, wait) || wait->since_ns < watch_of(recorder, producer)->startup.end_ns)
         producer->warm_ns[wait->side] = wait->until_ns;
     return wait->since_ns < producer->warm_ns[wait->side];
 }

@@ -2,10 +2,11 @@
 #include "analysis/measures/overload.h"
 
 #include "analysis/measures/measures_parts.h"
-#include "analysis/measures/missed_downtime.h"
+#include "analysis/measures/steady_load.h"
 
 enum { WINDOWS = 64, QUARTERS = 4, STRETCH_WINDOWS_MIN = 2 * QUARTERS };
 #define DEVIATIONS 3                /* chance rarely moves a count by more than this many times its square root */
+#define LN_THOUSAND 7               /* a healthy backlog rarely exceeds its mean by this factor */
 #define RECOVERY_NS (60 * NS_PER_S) /* clients can take this long to return after a fault */
 
 struct job_counts {
@@ -26,9 +27,26 @@ static size_t overload_bytes(const struct scenario *scenario)
     return sizeof(struct overload) + scenario->queue_count * sizeof(struct job_counts[WINDOWS + 1]);
 }
 
+static bool load_changes(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        bool ends = producer->messages != 0 || producer->arrivals == ARRIVALS_TRACE;
+        if (producer->stage == 0 && (ends || producer->curve != NULL))
+            return true;
+    }
+    return false;
+}
+
+bool overload_is_observable(const struct scenario *scenario)
+{
+    return !load_changes(scenario) && !scenario->has_autoscaling && scenario->guest == NULL &&
+           scenario->broker.name == NULL;
+}
+
 struct overload *overload_new(const struct scenario *scenario)
 {
-    if (!load_is_steady(scenario) || scenario->has_autoscaling || scenario->guest != NULL)
+    if (!overload_is_observable(scenario))
         return NULL;
     struct overload *overload = g_malloc0(overload_bytes(scenario));
     overload->scenario = scenario;
@@ -113,33 +131,81 @@ static struct job_counts counts_sum(const struct job_counts *windows, uint32_t f
     return sum;
 }
 
-/* A queue that starts nothing in a quarter has stopped, which is an outage. NAN: the run cannot tell. */
-static double queue_overload(const struct overload *overload, uint32_t queue)
+struct queue_use {
+    double load;     /* 1 is the capacity */
+    double overload; /* NAN: the run cannot tell */
+};
+
+/* A queue that starts nothing in a quarter has stopped, which is an outage. */
+static bool backlog_grows(const struct job_counts *windows, struct stretch calm)
 {
-    const struct job_counts *windows = overload->queues[queue];
-    struct stretch calm = calm_stretch(overload);
-    struct job_counts all = counts_sum(windows, calm.first, calm.first + calm.length);
-    if (calm.length < STRETCH_WINDOWS_MIN)
-        return NAN;
     bool grows = true;
     for (uint32_t quarter = 0; quarter < QUARTERS; quarter++) {
         struct job_counts part = counts_sum(windows, calm.first + calm.length * quarter / QUARTERS,
                                             calm.first + calm.length * (quarter + 1) / QUARTERS);
         grows &= part.due > part.started + part.shed && part.started > 0;
     }
+    return grows;
+}
+
+/* Compares the estimate from the scenario with what the run shows. */
+static struct queue_use use_observed(const struct overload *overload, uint32_t queue, struct steady_load known)
+{
+    const struct job_counts *windows = overload->queues[queue];
+    struct stretch calm = calm_stretch(overload);
+    if (calm.length < STRETCH_WINDOWS_MIN)
+        return (struct queue_use){known.estimate, NAN};
+    struct job_counts all = counts_sum(windows, calm.first, calm.first + calm.length);
     double by_chance = DEVIATIONS * sqrt((double)all.due + all.started), left_behind = (double)all.due - all.started;
-    if (!grows || left_behind - all.shed <= by_chance)
-        return left_behind > by_chance ? NAN : 0;
-    struct job_counts load = counts_sum(windows, 0, WINDOWS);
-    return fmax(0, 1 - ((double)all.started / calm.length) / ((double)load.due / WINDOWS));
+    bool grows = backlog_grows(windows, calm);
+    if (grows && left_behind - all.shed > by_chance) {
+        double due = counts_sum(windows, 0, WINDOWS).due;
+        double load = (due / WINDOWS) / ((double)all.started / calm.length);
+        return (struct queue_use){load, fmax(0, 1 - 1 / load)};
+    }
+    double load = known.estimate;
+    if (load > FULL_LOAD) {
+        double predicted = all.due * (1 - 1 / load) - known.workers;
+        if (predicted - left_behind <= by_chance)
+            return (struct queue_use){load, NAN};
+        load = fmin(1, known.least); /* the workers have kept up, so the estimate was wrong */
+    } else if (grows && left_behind - all.shed > known.workers * (1 + LN_THOUSAND * load / fmax(1 - load, 1e-3))) {
+        return (struct queue_use){(double)all.due / all.started, NAN};
+    }
+    return (struct queue_use){load, left_behind > by_chance ? NAN : 0};
+}
+
+static struct queue_use queue_use(const struct measured_run *run)
+{
+    const struct recorder *recorder = run->recorder;
+    if (!recorder->traffic[run->subject].consumed || recorder->scenario->guest != NULL)
+        return (struct queue_use){NAN, NAN};
+    struct steady_load known = steady_load_of(recorder->scenario, run->subject);
+    struct queue_use use = {known.estimate, NAN};
+    if (recorder->overload != NULL && recorder->view == VIEW_ALL)
+        use = use_observed(recorder->overload, run->subject, known);
+    if (known.least > FULL_LOAD && !(use.overload > 0))
+        use = (struct queue_use){fmax(use.load, known.least), 1 - 1 / known.least};
+    return use;
 }
 
 double measured_queue_overload(const struct measured_run *run)
 {
-    const struct recorder *recorder = run->recorder;
-    bool is_measured = recorder->overload != NULL && recorder->view == VIEW_ALL;
-    return is_measured && recorder->traffic[run->subject].consumed ? queue_overload(recorder->overload, run->subject)
-                                                                   : NAN;
+    return queue_use(run).overload;
+}
+
+double measured_queue_load(const struct measured_run *run)
+{
+    return queue_use(run).load;
+}
+
+double measured_load(const struct measured_run *run)
+{
+    struct measured_run own = *run;
+    double worst = NAN;
+    for (own.subject = 0; own.subject < run->recorder->scenario->queue_count; own.subject++)
+        worst = fmax(worst, measured_queue_load(&own));
+    return worst;
 }
 
 /* The worst queue decides. The run keeps up only if each of its queues is known to. */

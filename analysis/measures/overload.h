@@ -1,4 +1,6 @@
-/* Detects a steady load that exceeds what a queue's workers finish, and computes `jobs.overload`.
+/* Decides whether a steady load exceeds what a queue's workers finish, and computes `jobs.load` and `jobs.overload`. The
+ * scenario gives a lower bound and an estimate (steady_load.h). The run can confirm or refute the estimate, and reveals
+ * the bottlenecks that it lacks.
  *
  * It counts the jobs that come due and the jobs that a worker starts for the first time. Starts are compared, because
  * long jobs also pile up in a healthy system until the first ones end. A queue is overloaded if its waiting jobs grow
@@ -9,12 +11,18 @@
 
 #include "analysis/measures/recorder.h"
 
-/* The first two return NULL if the load or the number of workers changes by design. */
+#define FULL_LOAD (1 + 1e-6) /* times are whole nanoseconds, so a load of exactly 1 can be rounded up */
+
+/* False if the load or the number of workers changes by design, or if the broker or the program is real. */
+bool overload_is_observable(const struct scenario *scenario);
+/* The first two return NULL if it is not observable. */
 struct overload *overload_new(const struct scenario *scenario);
 struct overload *overload_copy(const struct overload *overload);                   /* free both with g_free() */
 void overload_fault(struct overload *overload, const struct history_event *event); /* begins or ends */
 void overload_job(struct overload *overload, const struct job_record *record, const struct job_summary *job);
 
+double measured_load(const struct measured_run *run);
+double measured_queue_load(const struct measured_run *run);
 double measured_overload(const struct measured_run *run);
 double measured_queue_overload(const struct measured_run *run);
 

@@ -11,6 +11,17 @@ void periods_append(GArray *periods, int64_t start_ns, int64_t end_ns)
     g_array_append_vals(periods, &(struct outage){.start_ns = start_ns, .end_ns = end_ns}, 1);
 }
 
+void periods_bridge(GArray *united, int64_t gap_ns)
+{
+    for (guint i = 1; i < united->len; i++) {
+        struct outage *earlier = &g_array_index(united, struct outage, i - 1);
+        int64_t next_ns = periods_at(united, i).start_ns;
+        if (next_ns - earlier->end_ns < gap_ns)
+            earlier->end_ns = next_ns;
+    }
+    periods_unite(united);
+}
+
 void periods_add(GArray *united, int64_t start_ns, int64_t end_ns)
 {
     struct outage joined = {.start_ns = start_ns, .end_ns = end_ns, .cause = "none"};

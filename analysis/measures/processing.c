@@ -6,6 +6,7 @@
 #include "analysis/measures/failing_work.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
+#include "analysis/measures/unserved_jobs.h"
 
 void processing_waited(const struct recorder *recorder, struct queue_traffic *traffic, const struct serving *consumers,
                        struct time_span wait)
@@ -67,8 +68,7 @@ void processing_judge(const struct recorder *recorder, struct processing *all, c
         g_autoptr(GArray) periods = g_array_copy(outages_of(serving, SIDE_DELIVERY));
         if (own->waits != NULL)
             periods_unite(g_array_append_vals(periods, own->waits->data, own->waits->len));
-        if (recorder->failing_work != NULL)
-            work_outages_join(recorder, queue, periods, faults);
+        work_outages_join(recorder, queue, periods, faults);
         stops_settle(&serving->stops[SIDE_DELIVERY], periods, faults, &serving->thresholds);
         own->longest_ns = span_ns(serving->stops[SIDE_DELIVERY].outage);
         own->in_load_ns = periods_in_load_ns(recorder, periods);
@@ -94,5 +94,7 @@ double measured_uptime(const struct measured_run *run)
     const struct outage_report *publishing = &run->traffic->outage[SIDE_PUBLISH];
     bool measured = run->subject == SIDE_PUBLISH ? publishing->measured : !isnan(measured_processing_outage(run));
     int64_t down_ns = run->subject == SIDE_PUBLISH ? publishing->in_load_ns : run->traffic->processing.in_load_ns;
-    return measured ? load_share_without(run->recorder, down_ns) : NAN;
+    double uptime = measured ? load_share_without(run->recorder, down_ns) : NAN;
+    return run->subject == SIDE_PUBLISH && uptime > 0 ? fmin(uptime, 1 - unserved_share(run, UNSERVED_PUBLISH))
+                                                      : uptime;
 }

@@ -23,6 +23,15 @@ struct timeline *timeline_copy(const struct timeline *timeline, const struct sce
 struct histogram *histogram_copy(const struct histogram *histogram);
 struct ledger *ledger_copy(const struct ledger *ledger);
 
+/* These replace a pointer that a copy still shares with its original. */
+#define OWN(items, count) ((items) = g_memdup2(items, (count) * sizeof *(items)))
+
+static inline void array_own(GArray **array)
+{
+    if (*array != NULL)
+        *array = g_array_copy(*array);
+}
+
 /* About the memory of a copy. It counts all parts that grow with the run or with its queues and producers. */
 size_t recorder_bytes(const struct recorder *recorder);
 size_t availability_bytes(const struct availability *availability);

@@ -29,8 +29,18 @@ bool fault_is_distance(const struct scenario *scenario, const struct scenario_fa
 /* The time of a worker's own work and its call, without any line at the dependency: the mean over its kinds of job, and
  * a quantile of the longest kind. */
 double job_mean_ns(const struct scenario *scenario, const struct scenario_consumer *consumer);
+double job_kind_mean_ns(const struct scenario *scenario, const struct scenario_consumer *consumer,
+                        const struct scenario_producer *producer); /* of one producer group's jobs */
 int64_t job_longest_ns(const struct scenario *scenario, const struct scenario_consumer *consumer, uint64_t quantile);
 bool queue_calls(const struct scenario *scenario, uint32_t queue, uint32_t dependency); /* in some job */
+/* Whether the group's jobs can reach the queue, in a scenario with job settings. */
+bool producer_feeds(const struct scenario *scenario, const struct scenario_producer *producer, uint32_t queue);
+/* The estimated time between two jobs of a worker without a buffer: for its store, its result and its next message. */
+double worker_overhead_ns(const struct scenario *scenario, const struct scenario_consumer *consumer);
+/* In messages per nanosecond: the load that never ends, and an estimate of what the queue's workers can finish. Only a
+ * log has several groups. */
+double queue_steady_rate(const struct scenario *scenario, uint32_t queue);
+double queue_capacity(const struct scenario *scenario, uint32_t queue, uint32_t group);
 /* The estimated mean time for which a worker waits for the confirm of a result. 0 if it waits for none. */
 double stage_confirm_ns(const struct scenario *scenario, const struct scenario_consumer *consumer);
 

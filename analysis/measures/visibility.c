@@ -35,6 +35,8 @@ bool measure_is_visible(const struct measure_row *row, enum recorder_view view)
                                              "jobs.on_time",
                                              "jobs.deadline",
                                              "jobs.late",
+                                             "jobs.load",
+                                             "jobs.overload",
                                              "jobs.time_to_success",
                                              "queues.*.jobs.",
                                              "producers.*.jobs.",
@@ -64,6 +66,10 @@ bool measure_is_visible(const struct measure_row *row, enum recorder_view view)
                                           "messages.stuck",
                                           "system.stuck_max",
                                           "outage.consumer_wait",
+                                          "outage.work",
+                                          "outage.doubtful",
+                                          "availability.doubtful",
+                                          "availability.work.requests",
                                           NULL};
     return view == VIEW_ALL || row_is_among(row, of_clients) || (view != VIEW_CLIENTS && row_is_among(row, of_rest));
 }

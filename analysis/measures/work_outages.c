@@ -1,27 +1,38 @@
-/* Computes `outage.work` and `availability.work`: the delivery measures with the stops of failing_work.h added. */
+/* Computes `outage.work` and `availability.work`: the delivery measures, with the stops of failing_work.h and the jobs
+ * of unserved_jobs.h added. */
 #include "analysis/jobs/totals.h"
 #include "analysis/measures/failing_work.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
 #include "analysis/measures/timeline.h"
+#include "analysis/measures/unserved_jobs.h"
 
 void work_outages_join(const struct recorder *recorder, uint32_t queue, const GArray *outages, const GArray *faults)
 {
-    struct queue_work *work = &recorder->failing_work->queues[queue];
-    const struct serving *serving = &recorder->traffic[queue].serving;
-    const GArray *standstills = serving->stops[SIDE_DELIVERY].list;
-    work->parts.list = g_array_copy(work->stops);
+    struct queue_traffic *traffic = &recorder->traffic[queue];
+    struct work_outages *work = &traffic->work;
+    const GArray *standstills = traffic->serving.stops[SIDE_DELIVERY].list;
+    work->list =
+        recorder->failing_work != NULL ? g_array_copy(recorder->failing_work->queues[queue].stops) : periods_new();
+    work->parts.list = g_array_copy(work->list);
+    unserved_periods_join(recorder, queue, UNSERVED_WORK, work->list, &work->parts.list);
+    work->has_own = work->list->len > 0;
     if (standstills != NULL)
         g_array_append_vals(work->parts.list, standstills->data, standstills->len);
-    periods_unite(g_array_append_vals(work->stops, outages->data, outages->len));
-    stops_settle(&work->parts, work->stops, faults, &serving->thresholds);
+    periods_unite(work->parts.list);
+    periods_unite(g_array_append_vals(work->list, outages->data, outages->len));
+    stops_settle(&work->parts, work->list, faults, &traffic->serving.thresholds);
 }
 
-struct outages work_periods_listed(const struct failing_work *work, bool stops)
+struct outages work_periods_listed(const struct recorder *recorder, bool stops)
 {
     GArray *all = periods_new();
-    for (uint32_t queue = 0; queue <= work->scenario->queue_count; queue++) {
-        const GArray *own = stops ? work->queues[queue].parts.list : work->queues[queue].stops;
+    bool differs = recorder->failing_work != NULL;
+    for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++)
+        differs |= recorder->traffic[queue].work.has_own;
+    for (uint32_t queue = 0; differs && queue <= recorder->scenario->queue_count; queue++) {
+        const struct work_outages *work = &recorder->traffic[queue].work;
+        const GArray *own = stops ? work->parts.list : work->list;
         if (own != NULL)
             g_array_append_vals(all, own->data, own->len);
     }
@@ -30,25 +41,29 @@ struct outages work_periods_listed(const struct failing_work *work, bool stops)
     return (struct outages){OUTAGES_OF_WORK, true, all};
 }
 
-/* Whether the measure is about this queue, or about the whole run. */
-static bool measure_covers(const struct measured_run *run, uint32_t queue)
-{
-    return run->traffic == run->all || run->traffic == &run->recorder->traffic[queue];
-}
+struct queue_range {
+    const struct queue_traffic *first, *end;
+};
 
-static bool work_is_measured(const struct measured_run *run)
+/* The queue that a measure is about, or all of them. */
+static struct queue_range measured_queues(const struct measured_run *run)
 {
-    return run->recorder->failing_work != NULL && !isnan(measured_processing_outage(run));
+    const struct queue_traffic *all = run->recorder->traffic;
+    if (run->traffic != run->all)
+        return (struct queue_range){run->traffic, run->traffic + 1};
+    return (struct queue_range){all, all + run->recorder->scenario->queue_count + 1};
 }
 
 double measured_work_outage(const struct measured_run *run)
 {
-    if (!work_is_measured(run))
+    bool needs_stops = run->name > 0; /* the clients of a real broker do not see them */
+    if (isnan(measured_processing_outage(run)) || (needs_stops && run->recorder->view != VIEW_ALL))
         return NAN;
     struct stops worst = run->traffic->serving.stops[SIDE_DELIVERY];
-    for (uint32_t queue = 0; queue < run->recorder->scenario->queue_count; queue++) {
-        const struct stops *own = &run->recorder->failing_work->queues[queue].parts;
-        if (!measure_covers(run, queue))
+    struct queue_range queues = measured_queues(run);
+    for (const struct queue_traffic *traffic = queues.first; traffic < queues.end; traffic++) {
+        const struct stops *own = &traffic->work.parts;
+        if (!traffic->work.has_own)
             continue;
         worst.longest_ns = MAX(worst.longest_ns, own->longest_ns);
         bool is_same = own->outage.start_ns == worst.outage.start_ns && own->outage.end_ns == worst.outage.end_ns;
@@ -64,22 +79,25 @@ double measured_work_outage(const struct measured_run *run)
 
 double measured_work_uptime(const struct measured_run *run)
 {
-    if (!work_is_measured(run))
+    if (isnan(measured_processing_outage(run)))
         return NAN;
     g_autoptr(GArray) outages = periods_new();
-    for (uint32_t queue = 0; queue <= run->recorder->scenario->queue_count; queue++) {
-        const GArray *own = run->recorder->failing_work->queues[queue].stops;
-        if (measure_covers(run, queue))
-            g_array_append_vals(outages, own->data, own->len);
-    }
+    struct queue_range queues = measured_queues(run);
+    for (const struct queue_traffic *traffic = queues.first; traffic < queues.end; traffic++)
+        g_array_append_vals(outages, traffic->work.list->data, traffic->work.list->len);
     periods_unite(outages);
-    return load_share_without(run->recorder, periods_in_load_ns(run->recorder, outages));
+    double uptime = load_share_without(run->recorder, periods_in_load_ns(run->recorder, outages));
+    return isnan(uptime) ? NAN : fmin(uptime, 1 - unserved_share(run, UNSERVED_WORK));
 }
 
 double measured_work_requests(const struct measured_run *run)
 {
     const struct recorder *recorder = run->recorder;
-    if (!work_is_measured(run) || recorder->guest != UINT32_MAX)
+    if (isnan(measured_processing_outage(run)) || recorder->guest != UINT32_MAX)
+        return NAN;
+    if (recorder->view != VIEW_ALL) /* a real broker has no `uptime` that could count them */
+        return 1 - unserved_share(run, UNSERVED_WORK);
+    if (recorder->failing_work == NULL)
         return NAN;
     if (run->traffic == run->all)
         return 1 - ratio((double)recorder->failing_work->given_up, (double)recorder->job_totals->count);
@@ -96,13 +114,16 @@ double measured_dependency_stop(const struct measured_run *run)
 /* The last occurrence of a repeating fault cuts nothing short if an earlier one did more harm. */
 unsigned work_censoring(const struct measured_run *run)
 {
+    const struct recorder *recorder = run->recorder;
+    struct queue_range queues = measured_queues(run);
     unsigned censored = 0;
-    for (uint32_t queue = 0; queue < run->recorder->scenario->queue_count; queue++) {
-        const struct queue_work *work = &run->recorder->failing_work->queues[queue];
-        enum repair repair = run->recorder->traffic[queue].censoring->repair[SIDE_DELIVERY];
-        if (!measure_covers(run, queue) || work->censored_ns < work->parts.longest_ns)
+    for (const struct queue_traffic *traffic = queues.first; recorder->failing_work != NULL && traffic < queues.end;
+         traffic++) {
+        const struct queue_work *work = &recorder->failing_work->queues[traffic - recorder->traffic];
+        if (work->censored == 0 || work->censored_ns < traffic->work.parts.longest_ns)
             continue;
-        censored |= work->censored & (repair == REPAIR_NONE ? ~(unsigned)CENSORED_BY_REPAIR : ~0U);
+        bool is_repaired = traffic->censoring->repair[SIDE_DELIVERY] != REPAIR_NONE;
+        censored |= work->censored & (is_repaired ? ~0U : ~(unsigned)CENSORED_BY_REPAIR);
     }
     return censored;
 }

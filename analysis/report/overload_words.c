@@ -22,13 +22,16 @@ char *overloaded_words(struct json_object *entry)
     if (reason == NULL)
         return NULL;
     g_autofree char *rates = rate_words(field_number(reason, "finished"), field_number(reason, "offered"), "jobs");
-    g_autofree char *deadline = rounded_words(MEASURE_SECONDS, field_number(reason, "deadline"));
-    g_autofree char *late_after = rounded_words(MEASURE_SECONDS, field_number(reason, "late_after"));
     g_autofree char *subject =
         field(reason, "queue") != NULL ? g_strconcat("queue ", field_text(reason, "queue"), NULL) : NULL;
-    return g_strdup_printf("%s is overloaded: it finishes %s, so after about %s of this load, jobs "
-                           "wait for longer than %s",
-                           subject != NULL ? subject : "the system", rates, late_after, deadline);
+    g_autofree char *words =
+        g_strdup_printf("%s is overloaded: it finishes %s", subject != NULL ? subject : "the system", rates);
+    if (field(reason, "late_after") == NULL)
+        return g_steal_pointer(&words);
+    g_autofree char *deadline = rounded_words(MEASURE_SECONDS, field_number(reason, "deadline"));
+    g_autofree char *late_after = rounded_words(MEASURE_SECONDS, field_number(reason, "late_after"));
+    return g_strdup_printf("%s, so after about %s of this load, jobs wait for longer than %s", words, late_after,
+                           deadline);
 }
 
 void overloaded_entries_add(struct report *report, const GPtrArray *entries)

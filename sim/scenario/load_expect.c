@@ -294,19 +294,6 @@ static char *deadline_read(struct loading *loading, const char *path, char *cond
     return NULL;
 }
 
-static void closed_loops_note(struct loading *loading, const struct tree_node *root)
-{
-    const struct scenario *scenario = loading->scenario;
-    bool expected = false;
-    for (uint32_t i = 0; i < scenario->expectation_count; i++)
-        expected |= measure_is_on_time(scenario->expectations[i].path);
-    for (uint32_t i = 0; expected && i < scenario->producer_count; i++)
-        if (scenario->producers[i].arrivals == ARRIVALS_CLOSED_LOOP && scenario->producers[i].stage == 0)
-            problem_note(&loading->problems, tree_key(tree_entry(root, "producers", i), "closed-loop")->at, true,
-                         "a closed loop waits for the broker's confirm, not for the job. It sends less during a "
-                         "publishing outage, which flatters 'on-time': consider a 'rate'");
-}
-
 /* ---- the conditions of an expectation ---- */
 
 static void condition_bind(struct loading *loading, const struct subject *subject, enum scenario_expect_over over,
@@ -517,6 +504,4 @@ void load_expect(struct loading *loading, const struct tree_node *root)
     for (guint i = 0;
          expect && expect->kind == TREE_MAP && i < expect->items->len && !problems_full(&loading->problems); i += 2)
         expectation_read(loading, g_ptr_array_index(expect->items, i), g_ptr_array_index(expect->items, i + 1));
-    if (!problems_any(&loading->problems))
-        closed_loops_note(loading, root);
 }

@@ -46,6 +46,17 @@ static bool overlay_has_one(const struct tree_node *overlay, const char *const *
     return false;
 }
 
+void alternatives_remove(enum key_place place, struct tree_node *map, const char *chosen)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(exclusive); i++) {
+        if (place != exclusive[i].place || !g_strv_contains(exclusive[i].keys, chosen))
+            continue;
+        for (const char *const *key = exclusive[i].keys; *key; key++)
+            if (!g_str_equal(*key, chosen))
+                tree_remove(map, *key);
+    }
+}
+
 static void give_way(enum key_place place, struct tree_node *base, const struct tree_node *overlay)
 {
     bool detector = place == IN_DETECTOR || place == IN_CLIENT_DETECTOR;

@@ -263,6 +263,8 @@ static void walk_keys(struct walk *walk, enum key_place place, struct tree_node 
         g_autofree char *shown = problem_shown(name), *hint = key_hint(place, name);
         problem_add(walk->problems, at, "unknown key '%s'%s", shown, hint);
     } else if (is_last(walk)) {
+        if (!walk->file && !walk->replaces)
+            alternatives_remove(place, map, key->name);
         put(walk, map, key->name);
     } else {
         walk_into(walk, key, map);

@@ -92,8 +92,12 @@ static void overloaded_json(struct json *json, const struct experiment *experime
         json_string(json, "queue", scenario->queues[worst].name);
     json_number(json, "offered", offered);
     json_number(json, "finished", offered * (1 - share));
-    json_number(json, "deadline", deadline_s);
-    json_number(json, "late_after", deadline_s * (1 - share) / share);
+    g_autofree char *backlog = queue_measure_path(scenario, worst, "messages.backlog");
+    double excess = share * estimate_interval(experiment, count).centre;
+    if (estimate_interval(experiment, backlog).centre > excess / 2) { /* a limit can remove the excess instead */
+        json_number(json, "deadline", deadline_s);
+        json_number(json, "late_after", deadline_s * (1 - share) / share);
+    }
     json_close(json, '}');
 }
 

@@ -21,7 +21,7 @@ def run(crashq, scenario, *options, status=PASS, command="run"):
 
 
 def test_an_overload_is_said_first_although_every_job_was_on_time(crashq):
-    result, text = run(crashq, system())
+    result, text = run(crashq, system(), status=UNSURE)
     assert result["jobs"]["overload"] == approx(0.3, abs=0.03)
     assert result["summary"]["reasons"]["overloaded"] == approx({"offered": 100, "finished": 70, "deadline": 30, "late_after": 70}, rel=0.1)
     assert "The system is overloaded" in text and "No message was lost" not in text
@@ -37,7 +37,7 @@ def test_jobs_that_a_rate_limit_turns_away_are_an_overload(crashq, wait_in, limi
 
 def test_an_overload_that_cannot_be_measured_says_why(crashq):
     scenario = system(expect={"jobs.overload": 0}, producers={"web": {"queue": "jobs", "rate": "100/s", "messages": 50}})
-    assert "was not tested, because it needs a steady load" in run(crashq, scenario, status=UNSURE)[1]
+    assert "there is no steady load" in run(crashq, scenario, status=UNSURE)[1]
 
 
 def test_an_overload_comes_before_a_loss(crashq):
@@ -55,13 +55,19 @@ def test_an_overload_comes_before_a_loss(crashq):
     pytest.param(system(500, worker={"service": "exponential(20s)"}, producers={"web": {"queue": "jobs", "rate": "15/s"}}),
                  PASS, id="long-jobs-fill-the-workers"),
     pytest.param(system(24, faults=[{"at": "10s", "slow-cpu": "consumer worker", "factor": 2, "for": "18s"}]), PASS, id="only-in-a-fault"),
-    pytest.param(system(14, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), UNSURE, id="no-time-without-faults"),
+    pytest.param(system(24, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), UNSURE, id="no-time-without-faults"),
+    pytest.param(system(14, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), FAIL, id="known-from-the-scenario"),
     pytest.param(system(14, faults=[{"at": "1s", "pause": "n1", "for": "1s"}], duration="90s"), FAIL, id="long-after-a-fault"),
-    pytest.param(system(14, queues={"jobs": {"max-length": 20}}), UNSURE, id="shed-load"),
+    pytest.param(system(14, queues={"jobs": {"max-length": 20}}), FAIL, id="shed-load"),
     pytest.param(system(14, producers={"web": {"queue": "jobs", "rate": "100/s", "messages": 2000}}), UNSURE, id="a-burst"),
 ])
 def test_the_measure_can_be_expected(crashq, scenario, status):
     run(crashq, scenario | {"expect": {"jobs.overload": 0}}, status=status)
+
+
+def test_no_waits_are_predicted_if_a_limit_removes_the_excess(crashq):
+    reason = run(crashq, system(14, {}, queues={"jobs": {"max-length": 20}}))[0]["summary"]["reasons"]["overloaded"]
+    assert reason == approx({"offered": 100, "finished": 70}, rel=0.05)
 
 
 def test_a_small_queue_is_not_hidden_by_a_large_one(crashq):
@@ -80,14 +86,14 @@ def test_an_overloaded_system_is_no_fix(crashq, workers, enough):
 
 
 def test_tune_warns_of_an_overloaded_winner(crashq):
-    _, text = run(crashq, system(duration="10s"), "--minimize", "cost.frames", "--vary", "consumers.worker.count=10,12", "--runs", 6,
+    _, text = run(crashq, system(expect={"lost": 0}, duration="10s"), "--minimize", "cost.frames", "--vary", "consumers.worker.count=10,12", "--runs", 6,
                   command="tune")
     assert "With this candidate, the system is overloaded" in text
 
 
 def test_a_comparison_names_the_overloaded_variant(crashq):
     variants = {"few": {}, "many": {"consumers.worker.count": 24}}
-    _, text = run(crashq, system(duration="10s", variants=variants), "--runs", 2, command="compare")
+    _, text = run(crashq, system(duration="10s", variants=variants), "--runs", 2, command="compare", status=UNSURE)
     assert "With few, the system is overloaded" in text
 
 

@@ -1,0 +1,185 @@
+"""An expectation about time or availability passes only if the job records show that the system served its jobs."""
+import os
+import shlex
+
+import pytest
+from pytest import approx
+
+from service_systems import healthy, loaded
+
+PASS, FAIL, UNSURE = 0, 1, 3
+FULL_SIZE = bool(os.environ.get("FULL_SIZE"))
+
+
+def system(expect, worker=None, producer=None, **more):
+    return {"duration": "60s", "queues": {"q": {}}, "producers": {"web": producer or {"queue": "q", "rate": "5/s"}},
+            "consumers": {"w": {"queue": "q", **(worker or {})}}, "expect": expect} | more
+
+
+def run(crashq, scenario, *options, status):
+    crashq("run", crashq.write("s.yaml", scenario), *options, status=status)
+    return crashq.result()
+
+
+def verdicts(result):
+    return ["PASS" if one["held"] else "FAIL" if one["tested"] else "UNSURE" for one in result["expectations"]]
+
+
+def advised_options(result):
+    advice = next(one["advice"] for one in result["expectations"] if not one["tested"])
+    return shlex.split(advice[advice.index("--set"):])
+
+
+GUARDS = {"availability": "99.9%", "max-outage": "1s"}
+REJECTS_ALL = {"reject": {"probability": "100%", "requeue": False}}
+DEAD_LETTERS = {"q": {"dead-letter": {"queue": "dead"}}, "dead": {}}
+NODE_DOWN = [{"at": "5s", "kill": "n1", "restart": "50s"}]
+CLOSED_LOOP = {"queue": "q", "closed-loop": {"in-flight": 1}}
+TEN_A_SECOND = {"queue": "q", "rate": "10/s"}
+ON_TIME = {"on-time": "99% within 30s"}
+
+
+def test_a_system_that_drops_every_job_is_not_available(crashq):
+    result = run(crashq, system(GUARDS | {"max-stop": "1s", "harm": {"unfinished-messages": 0}}, REJECTS_ALL), status=FAIL)
+    assert verdicts(result) == ["FAIL"] * 4
+    assert result["availability"]["work"]["uptime"] == 0
+    assert result["outage"]["work"]["longest"] == approx(60, abs=2)
+
+
+@pytest.mark.parametrize("percent", [1, 10, 50])
+def test_availability_is_at_most_the_share_of_served_jobs(crashq, percent):
+    result = run(crashq, system(GUARDS, {"reject": {"probability": f"{percent}%", "requeue": False}}, {"queue": "q", "rate": "50/s"}), status=FAIL)
+    served = result["jobs"]["succeeded"] / result["jobs"]["count"]
+    assert result["availability"]["work"]["uptime"] == approx(served)
+    assert result["expectations"][0]["actual"] == approx(served)
+
+
+def test_a_small_producer_group_is_not_hidden_by_a_large_one(crashq):
+    scenario = system({"availability": "99%"}, queues={"q": {}, "mail": {}})
+    scenario["producers"] = {"web": {"queue": "q", "rate": "200/s"}, "cron": {"queue": "mail", "every": "50s"}}
+    scenario["consumers"]["mailer"] = {"queue": "mail", **REJECTS_ALL}
+    assert run(crashq, scenario, status=FAIL)["availability"]["work"]["uptime"] == 0
+
+
+@pytest.mark.parametrize("queues", [{"q": {}}, DEAD_LETTERS], ids=["dropped", "dead-lettered"])
+def test_poison_messages_are_bad_requests(crashq, queues):
+    result = run(crashq, system(GUARDS, {"reject": {"poison-every": 3, "requeue": False}}, queues=queues), status=PASS)
+    assert result["availability"]["work"]["uptime"] == 1
+
+
+@pytest.mark.parametrize("more, status", [({}, FAIL), ({"lost": "any"}, PASS)])
+def test_messages_without_a_route_are_not_served(crashq, more, status):
+    producers = {"new": {"queue": "q", "rate": "5/s"}, "old": {"routing-key": "renamed", "rate": "5/s"}}
+    run(crashq, system({"availability": "99%"} | more, producers=producers), status=status)
+
+
+def test_another_expectation_can_permit_dropped_jobs(crashq):
+    run(crashq, system(GUARDS | {"messages.dropped": "any"}, REJECTS_ALL), status=PASS)
+
+
+def test_messages_that_a_dead_node_never_stored_count_against_publishing(crashq):
+    scenario = system({}, {"count": 2, "ack": "auto", "service": "15ms"}, {"queue": "q", "rate": "100/s", "confirms": False},
+                      faults=[{"at": "20s", "power-off": "n1", "restart": "10s"}])
+    result = run(crashq, scenario, status=PASS)
+    assert result["availability"]["publish"]["uptime"] == approx(50 / 60, abs=0.01)
+    assert result["outage"]["publish"]["count"] == 1
+
+
+def test_a_known_overload_fails_its_expectation_in_a_short_run(crashq):
+    result = run(crashq, system(ON_TIME | {"jobs.overload": 0}, {"service": "110ms"}, TEN_A_SECOND), status=FAIL)
+    assert verdicts(result) == ["UNSURE", "FAIL"]
+    assert (result["jobs"]["load"], result["jobs"]["overload"]) == approx((1.1, 1 - 1 / 1.1))
+
+
+LONG_JOB = system({"max-outage": "1m", "availability": "99.9%", "harm": "none"}, {"prefetch": 1, "service": "1s"}, duration="4h",
+                  cluster={"client-detector": {"timeout": "10m"}},
+                  producers={"web": {"queue": "q", "rate": "1/m"}, "big": {"queue": "q", "every": "1h", "messages": 1, "job": {"service": "2h"}}})
+RETRY_WAIT = system({"max-outage": "5s"}, {"calls": "db", "job-retry": {"attempts": 3, "backoff": "10m..10m"}}, TEN_A_SECOND,
+                    drain={"for": "20m"}, dependencies={"db": {"service": "10ms"}}, faults=[{"at": "10s", "kill": "dependency db", "restart": "4s"}])
+TWO_STAGES = {"first": {"queue": "q", "publish-to": "next"}, "second": {"queue": "next", "service": "130ms"}}
+
+
+@pytest.mark.parametrize("scenario, why, settled", [
+    pytest.param(system(GUARDS, {"queue": "qq"}, queues={"q": {}, "qq": {}}), "nothing consumes queue q", PASS, id="no-consumer"),
+    pytest.param(system(GUARDS, REJECTS_ALL, queues=DEAD_LETTERS), "dead-lettered", PASS, id="dead-letters"),
+    pytest.param(LONG_JOB, "jobs waited", FAIL, id="long-job"),
+    pytest.param(RETRY_WAIT, "jobs waited", FAIL, id="retry-wait"),
+    pytest.param(system(ON_TIME, {"service": "110ms"}, TEN_A_SECOND), "110 % of its capacity", PASS, id="short-overload"),
+    pytest.param(system({"completion.p99": "1m"}, {"service": "110ms"}, TEN_A_SECOND), "110 % of its capacity", PASS, id="latency"),
+    pytest.param(system({"max-outage": "1m"}, {"service": "30ms"}, producers={name: TEN_A_SECOND for name in "abcd"}), "of its capacity",
+                 PASS, id="many-producers"),
+    pytest.param(system(ON_TIME, {"service": "20ms"}, CLOSED_LOOP, duration="10s", network={"latency": "5ms"}), "of its capacity", PASS,
+                 id="closed-loop-overload"),
+    pytest.param(system({"on-time": "99% within 1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop", FAIL,
+                 id="closed-loop-on-time"),
+    pytest.param(system({"confirm.p99": "1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop", FAIL,
+                 id="closed-loop-percentile"),
+    pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND, duration="10s", queues={"q": {}, "next": {}}, consumers=TWO_STAGES),
+                 "too few jobs", FAIL, id="estimated-overload"),
+    pytest.param(system({"jobs.overload": 0}, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), "too little time", PASS, id="early-fault"),
+    pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND | {"messages": 50}), "steady load", PASS, id="no-steady-load"),
+])
+def test_an_unsure_verdict_prints_the_options_that_settle_it(crashq, scenario, why, settled):
+    result = run(crashq, scenario, status=UNSURE)
+    assert all(why in one["why"] for one in result["expectations"])
+    run(crashq, scenario, *advised_options(result), status=settled)
+
+
+def test_publishing_alone_can_be_tested_without_a_consumer(crashq):
+    run(crashq, system({"availability.publish.uptime": "99.9%", "outage.publish.longest": "1s"}, consumers={}), status=PASS)
+
+
+@pytest.mark.parametrize("expect, status", [
+    ({"lost": 0, "duplicated": 0, "throughput.consumed": "at least 5/s"}, PASS),
+    ({"confirm.p99": "1s"}, UNSURE),
+    ({"queues.idle.availability": "99%", "producers.cron.on-time": "99% within 1s"}, PASS),
+    (ON_TIME | {"jobs.overload": "at most 20%"}, PASS),
+    ({"producers.web.on-time": "99% within 30s"}, UNSURE),
+    ({"queues.q.delivery.p99": "1m"}, UNSURE),
+    ({"backlog": 1000}, UNSURE),
+    ({"max-stop": "1m"}, UNSURE),
+    ({"harm": {"outage": "1m"}}, UNSURE),
+], ids=str)
+def test_an_overload_affects_only_what_waits_for_it(crashq, expect, status):
+    scenario = system(expect, {"service": "110ms"}, TEN_A_SECOND, queues={"q": {}, "idle": {}})
+    scenario["producers"]["cron"] = {"queue": "idle", "rate": "1/s"}
+    scenario["consumers"]["other"] = {"queue": "idle"}
+    run(crashq, scenario, status=status)
+
+
+def test_a_full_load_without_chance_is_no_overload(crashq):
+    result = run(crashq, system(ON_TIME, {"service": "300ms", "count": 3}, {"queue": "q", "every": "100ms"}), status=PASS)
+    assert result["jobs"]["load"] == approx(1)
+
+
+@pytest.mark.parametrize("replication", ["passive", "quorum"])
+def test_clients_that_look_for_the_first_leader_have_no_outage(crashq, replication):
+    names = ["a", "b", "c"]
+    scenario = system({"availability": "100%", "harm": "none"}, duration="2s", cluster={"nodes": 3},
+                      queues={name: {"replication": replication} for name in names},
+                      producers={f"to-{name}": {"queue": name, "rate": "100/s"} for name in names},
+                      consumers={f"of-{name}": {"queue": name} for name in names})
+    run(crashq, scenario, "--runs", 50, status=PASS)
+
+
+def outcomes(crashq, generate, count):
+    return {seed: run(crashq, generate(seed), status=(PASS, FAIL, UNSURE)) for seed in range(count)}
+
+
+def test_healthy_systems_pass(crashq):
+    results = outcomes(crashq, healthy, 300 if FULL_SIZE else 18)
+    assert [seed for seed, result in results.items() if result["verdict"] == "violated"] == []
+    unsure = {seed: result["vacuous"] for seed, result in results.items() if result["verdict"] == "vacuous"}
+    assert len(unsure) <= 0.02 * len(results), unsure
+
+
+def test_no_overloaded_system_is_on_time(crashq):
+    results = outcomes(crashq, lambda seed: loaded(seed, 1.05, 2.2), 200 if FULL_SIZE else 12)
+    assert [seed for seed, result in results.items() if result["verdict"] == "held" or result["jobs"]["overload"] == 0] == []
+
+
+def test_systems_with_spare_capacity_are_not_overloaded(crashq):
+    results = outcomes(crashq, lambda seed: loaded(seed, 0.5, 0.9), 200 if FULL_SIZE else 12)
+    assert [seed for seed, result in results.items() if result["jobs"]["overload"]] == []
+    doubted = [seed for seed, result in results.items() if result["jobs"]["load"] > 1]
+    assert len(doubted) <= 0.02 * len(results), doubted
