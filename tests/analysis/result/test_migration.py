@@ -2,21 +2,22 @@
 import contextlib
 import json
 import shutil
-from pathlib import Path
 
 import pytest
 
-RELEASES = Path(__file__).parents[2] / "releases"
 COMMITS = {"0.1.0": "0d22f1b", "0.3.0": "5a858b3", "0.4.0": "01b99c44", "0.5.0": "071decf3"}
 
 
-@contextlib.contextmanager
-def edited(crashq, release, name):
-    """Copies a stored result to the folder 'old', and yields its result.json for changes."""
-    shutil.copytree(RELEASES / COMMITS[release] / "results" / name, crashq.directory / "old")
-    result = crashq.result("old")
-    yield result
-    crashq.write("old/result.json", json.dumps(result))
+@pytest.fixture
+def edited(crashq, releases):
+    @contextlib.contextmanager
+    def edit(release, name):
+        """Copies a stored result to the folder 'old', and yields its result.json for changes."""
+        shutil.copytree(releases / COMMITS[release] / "results" / name, crashq.directory / "old")
+        result = crashq.result("old")
+        yield result
+        crashq.write("old/result.json", json.dumps(result))
+    return edit
 
 
 def verdict_line(crashq):
@@ -30,20 +31,20 @@ def make_pass(entry):
 
 
 @pytest.mark.parametrize("release", COMMITS)
-def test_a_pass_that_missed_losses_is_unsure(crashq, release):
-    with edited(crashq, release, "run") as run:
+def test_a_pass_that_missed_losses_is_unsure(crashq, edited, release):
+    with edited(release, "run") as run:
         make_pass(run)
     assert verdict_line(crashq) == "UNSURE  'messages.lost = 0' did not count these losses"
 
 
-def test_a_pass_without_losses_stays(crashq):
-    with edited(crashq, "0.5.0", "compare/sync"):
+def test_a_pass_without_losses_stays(crashq, edited):
+    with edited("0.5.0", "compare/sync"):
         pass
     assert verdict_line(crashq) == "PASS  messages.lost = 0"
 
 
-def test_a_listed_gap_of_a_variant_makes_the_comparison_unsure(crashq):
-    with edited(crashq, "0.5.0", "compare") as comparison:
+def test_a_listed_gap_of_a_variant_makes_the_comparison_unsure(crashq, edited):
+    with edited("0.5.0", "compare") as comparison:
         for entry in comparison, *comparison["variants"]:
             make_pass(entry)
         comparison["variants"][0]["not_covered"] = [{"expectation": "lost = 0", "harm": "later losses"}]
@@ -51,8 +52,8 @@ def test_a_listed_gap_of_a_variant_makes_the_comparison_unsure(crashq):
 
 
 @pytest.mark.parametrize("release", COMMITS)
-def test_a_failed_variant_fails_its_comparison(crashq, release):
-    with edited(crashq, release, "compare") as comparison:
+def test_a_failed_variant_fails_its_comparison(crashq, edited, release):
+    with edited(release, "compare") as comparison:
         comparison["verdict"] = "held"
     assert verdict_line(crashq) == "FAIL  async: messages.lost: 15 in seed 1, expected 0"
 
@@ -60,14 +61,14 @@ def test_a_failed_variant_fails_its_comparison(crashq, release):
 @pytest.mark.parametrize("sentence, reason", [
     ("FAILED lost = 0, got 15 (seed 1)", "messages.lost: 15, expected 0"),
     ("VIOLATED promised property durability (seed 1)", "the durability guarantee was violated")])
-def test_the_sentence_of_a_point_becomes_its_reason(crashq, sentence, reason):
-    with edited(crashq, "0.3.0", "sweep") as sweep:
+def test_the_sentence_of_a_point_becomes_its_reason(crashq, edited, sentence, reason):
+    with edited("0.3.0", "sweep") as sweep:
         sweep["points"][0]["failure"] = sentence
     assert verdict_line(crashq) == "FAIL  network.latency = 1ms: " + reason
 
 
 @pytest.mark.parametrize("counted", [{}, {"runs_with_harm": {"lost": 1}}], ids=["as stored", "resumed later"])
-def test_a_hunt_keeps_its_seeds_with_a_loss(crashq, counted):
-    with edited(crashq, "0.3.0", "hunt") as hunt:
+def test_a_hunt_keeps_its_seeds_with_a_loss(crashq, edited, counted):
+    with edited("0.3.0", "hunt") as hunt:
         hunt["at_risk"] |= counted
     assert "lost in 2 of 2 seeds" in crashq("report", "old").stdout
