@@ -73,7 +73,7 @@ const char *run_failed_expectation(const struct experiment *experiment, const st
         if (one->verdict == OUTCOME_FAILED)
             return one->expectation->text;
     }
-    return judgements_first(result->guest.remarks, OUTCOME_FAILED) != NULL ? PROGRAM_EXPECTATION : NULL;
+    return judgements_first(result->guest_remarks, OUTCOME_FAILED) != NULL ? PROGRAM_EXPECTATION : NULL;
 }
 
 bool run_decides_expectations(const struct scenario *scenario, const struct run_result *result)
@@ -320,7 +320,7 @@ static char *vacuous_guest(const struct experiment *experiment)
 {
     char *reason = vacuous_fault(experiment);
     if (reason == NULL)
-        reason = g_strdup(judgements_untested(result_at(experiment, 0)->guest.remarks));
+        reason = g_strdup(judgements_untested(result_at(experiment, 0)->guest_remarks));
     return reason != NULL ? reason : vacuous_expectation(experiment);
 }
 
@@ -366,7 +366,7 @@ GArray *experiment_judgements(const struct experiment *experiment)
             judgement_add(list, OUTCOME_FAILED, NULL, NULL);
         broken |= result->broken && !stopped_by_model(result->failure) &&
                   !properties_any(result->totals.violated); /* otherwise the failed CHECK is a consequence */
-        if (judgements_first(result->guest.remarks, OUTCOME_FAILED) != NULL)
+        if (judgements_first(result->guest_remarks, OUTCOME_FAILED) != NULL)
             judgement_add(list, OUTCOME_FAILED, PROGRAM_EXPECTATION, NULL);
     }
     if (violated)

@@ -11,17 +11,13 @@
 struct program_verdict; /* the state of the judge */
 struct json;
 
-struct guest_verdict {
-    const GArray *remarks; /* struct judgement, which the verdict owns; NULL: there is no guest */
-    bool detailed;         /* false: the inputs are of a release whose replay ignored open findings */
-};
-
 struct guest_judge {
     struct program_verdict *(*begin)(const struct world_shape *shape, struct recorder *recorder);
     void (*recorded)(struct program_verdict *program_verdict,
                      const struct history_event *event); /* after the recorder */
-    /* Before recorder_measures(). Unless the run is `complete`, nothing counts as lost. */
-    struct guest_verdict (*end)(struct program_verdict *program_verdict, bool complete);
+    /* Before recorder_measures(). Unless the run is `complete`, nothing counts as lost. Returns the remarks (struct
+     * judgement), which the verdict owns. */
+    const GArray *(*end)(struct program_verdict *program_verdict, bool complete);
     GArray *(*measures)(const struct program_verdict *program_verdict);             /* for measures.program */
     void (*json)(struct json *json, const struct program_verdict *program_verdict); /* writes the member `program` */
     void (*free)(struct program_verdict *program_verdict);

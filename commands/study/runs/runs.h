@@ -48,7 +48,7 @@ struct run_result { /* run_record.c stores each member for --resume */
     gboolean broken;                         /* ... because a CHECK failed */
     gint64 wall_us;                          /* duration of this run */
     struct program_verdict *program_verdict; /* of a guest, whose runs are never resumed; otherwise NULL */
-    struct guest_verdict guest;              /* ... and its verdict */
+    const GArray *guest_remarks;             /* ... and the struct judgement that it owns */
     struct busy_times *busy;                 /* by group of consumers; NULL without full measures */
     struct measures *details;                /* the full form of compact measures; NULL: it was not kept */
     GArray *latencies;                       /* struct latency_bin; NULL: histograms.csv does not count this run */
@@ -212,7 +212,7 @@ int experiment_missed_fault(const struct experiment *experiment); /* likewise */
 /* Writes the member `struck`. Without a scenario, each run had its own faults. */
 void injected_json(struct json *json, const struct scenario *scenario, const struct injected_faults *injected);
 void experiment_injected_json(struct json *json, const struct experiment *experiment);
-/* Reads that member, which results of earlier releases lack. False: it is damaged. */
+/* Reads that member. False: it is damaged. */
 bool injected_read(struct json_object *result, const struct scenario *scenario, struct injected_faults *ret);
 
 /* ---- violation.c ---- */

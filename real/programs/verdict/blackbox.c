@@ -206,7 +206,6 @@ struct program_verdict *verdict_of_blackbox_events(const struct blackbox_run *ru
     struct program_verdict *verdict = verdict_begin(run);
     verdict->jobs = g_array_new(FALSE, TRUE, sizeof(struct tracked_job));
     verdict->processes = run->processes->len;
-    verdict->detailed = true;
     g_autoptr(GArray) calls = g_array_new(FALSE, FALSE, sizeof(struct call));
     struct blackbox blackbox = {verdict, run->sightings, calls, NS_NEVER, NS_NEVER, .habit = BEFORE_ANSWER};
     blackbox_read(&blackbox);

@@ -2,10 +2,10 @@
  * decide whether the real client program in that run (the guest) coped with the faults. */
 #include "real/programs/verdict/verdict.h"
 
-static struct guest_verdict verdict_reach(struct program_verdict *verdict, bool complete)
+static const GArray *verdict_reach(struct program_verdict *verdict, bool complete)
 {
     verdict_end(verdict, complete);
-    return (struct guest_verdict){.remarks = verdict->remarks, .detailed = verdict->detailed};
+    return verdict->remarks;
 }
 
 const struct guest_judge guest_judge = {

@@ -114,8 +114,7 @@ void symptom_add(struct program_verdict *verdict, enum symptom symptom, struct i
 {
     CHECK(instance.weight != OUTCOME_SKIPPED);
     struct symptom_count *count = &verdict->symptoms[symptom];
-    if (symptom >= SYMPTOM_CONSUMER_AWAY && symptom <= SYMPTOM_POLLER_STALLED && verdict->detailed &&
-        verdict->follow != NULL) {
+    if (symptom >= SYMPTOM_CONSUMER_AWAY && symptom <= SYMPTOM_POLLER_STALLED && verdict->follow != NULL) {
         const struct process *process = &g_array_index(verdict->follow->processes, struct process, instance.process);
         instance.error = process->refused_ns >= instance.time_ns ? process->refusal : 0;
     }
@@ -151,7 +150,6 @@ static void input_follow(struct program_verdict *verdict, const struct history_e
     const struct guest *guest = verdict->shape->scenario->guest;
     struct guest_input *input = &follow->input;
     CHECK(guest_input_read(guest->inputs + event->value, guest->input_bytes - event->value, input) > 0);
-    verdict->detailed |= input->kind == GUEST_SIGN;
     follow->session = follow->by_wire[input->wire];
     follow->channel = input->frame.channel;
     follow->acknowledges |= input->kind == GUEST_ACK;
@@ -227,7 +225,7 @@ void verdict_end(struct program_verdict *verdict, bool complete)
         letters_end(verdict);
         jobs_judge(verdict);
     }
-    bool progresses = complete && verdict->detailed && verdict->injected;
+    bool progresses = complete && verdict->injected;
     if (progresses) {
         workers_end(verdict);
         paces_end(verdict);

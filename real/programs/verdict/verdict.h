@@ -128,7 +128,6 @@ struct program_verdict {
     bool injected;             /* a fault has begun */
     bool left_down;            /* ... has ended the program, and it has not been started again */
     bool had_no_time;          /* the command has succeeded during a fault, or a moment after the last one */
-    bool detailed;             /* the inputs have signs. Older ones keep the rules of their release */
     GArray *remarks;        /* struct judgement, after verdict_end(). A key is that of a symptom, or REMARK_OF_STATUS */
     struct message example; /* of the first remark that has failed; sequence 0: none */
     struct follow *follow;  /* until verdict_end() */

@@ -105,7 +105,7 @@ static bool drop_explains(const struct program_verdict *verdict, const struct in
 void causes_find(struct program_verdict *verdict)
 {
     const struct follow *follow = verdict->follow;
-    for (enum symptom symptom = 0; symptom < SYMPTOMS && verdict->detailed; symptom++) {
+    for (enum symptom symptom = 0; symptom < SYMPTOMS; symptom++) {
         struct instance *first = &verdict->symptoms[symptom].first;
         if (verdict->symptoms[symptom].count == 0 || symptom == SYMPTOM_DIED)
             continue;

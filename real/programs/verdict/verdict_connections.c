@@ -189,7 +189,7 @@ static void session_end(struct program_verdict *verdict, struct session *session
     session->orderly = how == WIRE_END_ORDERLY;
     session->noticed = session->killed || session->told_ns != NS_NEVER ||
                        (how != WIRE_END_OF_RUN && follow->end->time_ns - now_ns > MOMENT_NS);
-    if (!verdict->detailed || !verdict->injected || session->orderly || session->told_ns != NS_NEVER)
+    if (!verdict->injected || session->orderly || session->told_ns != NS_NEVER)
         return;
     if (how == WIRE_END_OF_RUN && session->silent_ns != NS_NEVER && follow->end->how != GUEST_DISMISSED) {
         session->may_go_on = true;
@@ -363,7 +363,7 @@ static void queue_deleted(struct program_verdict *verdict, uint16_t queue, int64
     seen->deleted = true;
     seen->deleted_ns = now_ns;
     seen->doomed |= crashed || (presence->lost_ns != 0 && now_ns - presence->lost_ns <= JITTER_NS);
-    for (uint32_t wire = 0; wire < GUEST_WIRES && crashed && verdict->detailed; wire++)
+    for (uint32_t wire = 0; wire < GUEST_WIRES && crashed; wire++)
         if (session_open(follow, wire) != NULL)
             subscriptions_end(verdict, follow->by_wire[wire], (struct selection){ANY, ANY, queue, false}, now_ns);
 }
@@ -504,7 +504,7 @@ static GArray *absences_match(const struct program_verdict *verdict, GArray *cha
     struct follow *follow = verdict->follow;
     GArray *away = follow_array(follow, sizeof(struct change));
     g_autoptr(GArray) spares = g_array_new(FALSE, FALSE, sizeof(struct change));
-    int64_t injected_ns = verdict->detailed && verdict->outages->len > 0 ? outage_at(verdict, 0)->began_ns : NS_NEVER;
+    int64_t injected_ns = verdict->outages->len > 0 ? outage_at(verdict, 0)->began_ns : NS_NEVER;
     g_array_sort(changes, change_compare);
     for (guint i = 0; i < changes->len; i++) {
         const struct change *change = &g_array_index(changes, struct change, i);
@@ -551,13 +551,13 @@ static enum outcome_kind consumer_weight(const struct program_verdict *verdict, 
     const struct follow *follow = verdict->follow;
     const struct queue_seen *queue = &follow->queues[loss->queue];
     bool overdue = patience_due_ns(verdict, loss->session, loss->time_ns) <= follow->end->time_ns;
-    bool served_on = verdict->detailed && queue->fed_ns > loss->time_ns + patience_short_ns(verdict);
+    bool served_on = queue->fed_ns > loss->time_ns + patience_short_ns(verdict);
     bool work_left = queue->waiting || queue->abandoned || served_on;
     if ((loss->session->killed && verdict->left_down) || (queue->of_replies && !queue->abandoned))
         return OUTCOME_HELD;
     if (!program_content(follow))
         return overdue || program_finished(follow) ? OUTCOME_FAILED : OUTCOME_UNTESTED;
-    if (overdue || !verdict->detailed || follow->end->how == GUEST_DISMISSED)
+    if (overdue || follow->end->how == GUEST_DISMISSED)
         return work_left ? OUTCOME_FAILED : OUTCOME_HELD;
     bool was_busy = queue->fed_ns != 0 && loss->time_ns - queue->fed_ns <= RECENT_NS && !work_is_finished(verdict);
     if (!work_left && !was_busy)
@@ -573,7 +573,7 @@ static enum outcome_kind connection_weight(const struct program_verdict *verdict
         return OUTCOME_HELD;
     if (program_finished(follow))
         return OUTCOME_FAILED;
-    for (guint i = 0; i < follow->sessions->len && verdict->detailed; i++) {
+    for (guint i = 0; i < follow->sessions->len; i++) {
         const struct session *session = follow->sessions->pdata[i];
         if (session->lost_ns == NS_NEVER && session->ended_ns >= follow->end->time_ns)
             return OUTCOME_HELD; /* it has another connection, and the other findings judge its work */
@@ -603,6 +603,6 @@ void presence_end(struct program_verdict *verdict, bool publishers_idle)
         follow->touched |= presence->nodes[node].interrupted;
     for (enum symptom symptom = 0; symptom <= SYMPTOM_BROKER; symptom++)
         follow->touched |= verdict->symptoms[symptom].count > 0;
-    if (verdict->detailed && verdict->injected && verdict->connections > 0 && !follow->touched)
+    if (verdict->injected && verdict->connections > 0 && !follow->touched)
         symptom_add(verdict, SYMPTOM_UNTOUCHED, (struct instance){.weight = OUTCOME_UNTESTED});
 }

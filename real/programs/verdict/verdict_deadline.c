@@ -10,7 +10,6 @@
 
 #define PATIENCE_NS (10 * NS_PER_S)        /* the default of program.patience */
 #define LASTING_NS (2 * NS_PER_S)          /* a shorter connection replaces no lost one */
-#define OLD_PATIENCE_NS (2 * NS_PER_S)     /* for inputs without signs */
 #define HEARTBEAT_SLACK_NS (10 * NS_PER_S) /* pika checks twice, each time 5 s later than the timeout */
 
 /* The connections of a process since the last fault began. */
@@ -100,8 +99,6 @@ void patience_settle(struct program_verdict *verdict)
 int64_t patience_due_ns(const struct program_verdict *verdict, const struct session *session, int64_t since_ns)
 {
     const struct follow *follow = verdict->follow;
-    if (!verdict->detailed)
-        return since_ns + OLD_PATIENCE_NS;
     int64_t due_ns = session != NULL ? process_of(follow, session)->due_ns : follow->due_ns;
     return MAX(due_ns, ns_later(since_ns, patience_short_ns(verdict)));
 }

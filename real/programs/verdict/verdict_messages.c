@@ -120,7 +120,7 @@ static uint32_t original_find(struct program_verdict *verdict, const struct hist
     bool may_be_call = follow->session != NULL && process_of(follow, follow->session)->subscribes &&
                        (follow->active > 0 || follow->session->silent_ns != NS_NEVER) &&
                        follow->injected_ns - first->time_ns <= patience_ns(verdict);
-    bool may_be_missed = verdict->detailed && ((first->flags & IS_CONFIRMED) == 0 || may_be_call) &&
+    bool may_be_missed = ((first->flags & IS_CONFIRMED) == 0 || may_be_call) &&
                          event->time_ns - first->time_ns >= RETRY_NS &&
                          (follow->active > 0 || follow->disturbed_ns > first->time_ns);
     if ((first->flags & IS_COMMON) == 0 &&
@@ -542,6 +542,6 @@ void messages_end(struct program_verdict *verdict)
     for (uint32_t producer = verdict->shape->node_count; producer <= verdict->shape->guest; producer++)
         recorder_foreach_gone(verdict->follow->recorder, producer, publish_is_gone, verdict);
     discards_judge(verdict);
-    if (verdict->detailed && verdict->injected)
+    if (verdict->injected)
         confirms_judge(verdict);
 }

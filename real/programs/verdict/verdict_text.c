@@ -370,8 +370,7 @@ static void ledger_report(struct program_verdict *verdict)
     if (verdict->shape == NULL && (ledger->wanted == 0 || ledger->done == 0))
         remark_add(verdict, OUTCOME_HELD,
                    g_strdup("losses were not tested, because the ledger lacks 'want' or 'done'"));
-    else if (verdict->detailed && verdict->injected && ledger->lines == 0 &&
-             verdict->messages + verdict->deliveries > 0)
+    else if (verdict->injected && ledger->lines == 0 && verdict->messages + verdict->deliveries > 0)
         remark_add(verdict, OUTCOME_HELD,
                    g_strdup("without a ledger, crashq cannot see work that was never published, acknowledged too "
                             "early, or done twice"))

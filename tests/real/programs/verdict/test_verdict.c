@@ -458,18 +458,25 @@ static void a_program_that_no_fault_touches_is_not_tested(void **state)
     assert_int_equal(status_after_fault("pause: n1, for: 1s", false), EXIT_HELD);
 }
 
-/* A result of an earlier release has no signs. */
-static void stored_inputs_without_signs_keep_their_verdict(void **state)
+/* A stored result can have connections without a sign of their login. */
+static int status_without_signs(int64_t waited_ms)
 {
-    (void)state;
     struct play *play = play_new(THREE);
     play->clients[play->client_count++].open = true;
     stage_input(play->stage, GUEST_OPEN, 0, 0);
     consume(play, 0, 0, 0);
     inject(play, "power-off: n1");
-    pass_ms(play, 3000);
-    assert_int_equal(play_end(play, GUEST_OUTLASTED), EXIT_VIOLATED);
+    pass_ms(play, waited_ms);
+    int status = play_end(play, GUEST_OUTLASTED);
     play_free(play);
+    return status;
+}
+
+static void inputs_without_signs_get_the_usual_patience(void **state)
+{
+    (void)state;
+    assert_int_equal(status_without_signs(3000), EXIT_VACUOUS);
+    assert_int_equal(status_without_signs(30000), EXIT_VIOLATED);
 }
 
 int main(void)
@@ -500,7 +507,7 @@ int main(void)
         cmocka_unit_test(an_expectation_waives_or_tests_a_finding),
         cmocka_unit_test(only_the_errors_of_the_program_itself_fail_it),
         cmocka_unit_test(a_program_that_no_fault_touches_is_not_tested),
-        cmocka_unit_test(stored_inputs_without_signs_keep_their_verdict),
+        cmocka_unit_test(inputs_without_signs_get_the_usual_patience),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
