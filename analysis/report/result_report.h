@@ -85,8 +85,6 @@ bool subject_has(const struct subject *subject, const char *file);
 /* Opens a result inside this one, such as that of a variant, for the same report. It needs subject_close(). */
 struct subject subject_inside(const struct subject *subject, const char *name);
 void subject_close(struct subject *subject);
-/* The value of measures.KEY in the reproducer, such as "50ms", or else this path. The caller frees it. */
-char *subject_yardstick(const struct subject *subject, const char *key);
 /* The variant of the source that the result is about; NULL: none. */
 const char *subject_variant(const struct subject *subject);
 

@@ -15,11 +15,11 @@ static char *mean_words(struct json_object *result, const char *path)
     return over_runs_mean_words(&over, measure_unit_at(path));
 }
 
-/* A value of `measures:` in the scenario, from the summary or else from repro.yaml. */
+/* A value of `measures:` in the scenario, or its key if the result lacks the value. */
 static char *setting_words(const struct subject *subject, const char *key, enum measure_unit unit)
 {
     double value = field_number(field(subject->result, "summary.settings"), key);
-    return isnan(value) ? subject_yardstick(subject, key) : value_words(unit, value);
+    return isnan(value) ? g_strconcat("measures.", key, NULL) : value_words(unit, value);
 }
 
 static struct page_table *means_table(const struct subject *subject, const char *title, const char *columns)

@@ -11,6 +11,7 @@
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/stored_tree.h"
+#include "sim/scenario/version.h"
 
 struct json_object *member_put(struct json_object *parent, const char *key, struct json_object *value)
 {
@@ -149,11 +150,13 @@ static void names_migrate(struct json_object *result, const char *directory)
 
 void result_migrate(struct json_object *result, const char *directory)
 {
+    if (!field_is(result, "crashq", CRASHQ_VERSION))
+        member_put(result, "read_by", json_object_new_string(CRASHQ_VERSION));
     if (kind_migrate(result))
         fields_migrate(result);
     risk_migrate(field(result, "at_risk"));
     if (is_run(result))
-        summary_migrate(result);
+        summary_migrate(result, directory);
     if (stored_json_format(result) <= FORMAT_NARROW)
         names_migrate(result, directory);
 }

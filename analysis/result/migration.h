@@ -31,8 +31,9 @@ void scorecard_migrate_harms(struct json_object *entry, double runs);
 
 /* ---- summary_migration.c ---- */
 
-/* Gives a run without a `summary` one that covers the stored run, the list `broken`, and `outage`. */
-void summary_migrate(struct json_object *result);
+/* Gives a run without a `summary` one that covers the stored run, the list `broken`, and `outage`. `directory` can
+ * be NULL. */
+void summary_migrate(struct json_object *result, const char *directory);
 /* Extends such a summary to all runs in runs.csv. */
 void summary_migrate_runs(struct json_object *result, const struct result_variant *runs);
 

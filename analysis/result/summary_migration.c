@@ -4,6 +4,9 @@
 
 #include <json-c/json.h>
 
+#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/value.h"
+
 static void put_over(struct json_object *object, const char *key, const struct over_runs *over)
 {
     struct json_object *entry = member_put(object, key, json_object_new_object());
@@ -102,7 +105,25 @@ static void periods_migrate(struct json_object *result)
                 "availability.delivery.outages");
 }
 
-void summary_migrate(struct json_object *result)
+/* Only the reproducer has the values that define an outage. */
+static void settings_migrate(struct json_object *settings, const char *directory)
+{
+    struct tree_node *scenario = stored_tree_load(directory, "repro.yaml");
+    const struct tree_node *measures = stored_tree_member(scenario, "measures");
+    int64_t window_ns, deadline_ns;
+    uint32_t threshold_ppm;
+    g_autofree char *bad_window = value_duration(stored_tree_text(measures, "window"), &window_ns);
+    g_autofree char *bad_deadline = value_duration(stored_tree_text(measures, "deadline"), &deadline_ns);
+    g_autofree char *bad_threshold = value_share(stored_tree_text(measures, "threshold"), &threshold_ppm);
+    g_clear_pointer(&scenario, tree_free);
+    if (bad_window != NULL || bad_deadline != NULL || bad_threshold != NULL)
+        return;
+    member_put(settings, "window", json_object_new_double((double)window_ns / NS_PER_S));
+    member_put(settings, "deadline", json_object_new_double((double)deadline_ns / NS_PER_S));
+    member_put(settings, "threshold", json_object_new_double(threshold_ppm / 1e6));
+}
+
+void summary_migrate(struct json_object *result, const char *directory)
 {
     if (field(result, "outage") == NULL)
         periods_migrate(result);
@@ -110,6 +131,8 @@ void summary_migrate(struct json_object *result)
         return;
     struct json_object *summary = member_put(result, "summary", json_object_new_object());
     member_put(summary, "lists_of_one_run", json_object_new_boolean(field_number(result, "runs") > 1));
+    if (directory != NULL)
+        settings_migrate(member_put(summary, "settings", json_object_new_object()), directory);
     member_put(summary, "outages", json_object_new_array());
     outages_migrate(summary, result, "publish");
     outages_migrate(summary, result, "delivery");

@@ -72,3 +72,11 @@ def test_a_hunt_keeps_its_seeds_with_a_loss(crashq, edited, counted):
     with edited("0.3.0", "hunt") as hunt:
         hunt["at_risk"] |= counted
     assert "lost in 2 of 2 seeds" in crashq("report", "old").stdout
+
+
+@pytest.mark.parametrize("release", ["0.1.0", "0.3.0"])
+def test_the_definition_of_an_outage_comes_from_the_reproducer(crashq, edited, release):
+    with edited(release, "run"):
+        pass
+    said = " ".join(crashq("report", "old", "--as", "markdown").stdout.split())
+    assert "windows (1 s)" in said and "share (99 %)" in said and "deadline (50 ms)" in said
