@@ -46,8 +46,8 @@ static void failed_append(GString *text, struct json_object *entry, struct json_
         g_string_append_printf(text, " message%s", plural_ending(field_number(expectation, "actual")));
     seed_append(text, entry, expectation);
     const char *wanted = condition + strspn(condition, " :=");
-    bool is_exact =
-        g_str_has_prefix(condition, " = ") && g_ascii_strtod(wanted, NULL) > 0; /* it may be meant as a limit */
+    bool is_one_value = g_str_has_prefix(condition, " = ") && strstr(wanted, "..") == NULL;
+    bool is_exact = is_one_value && g_ascii_strtod(wanted, NULL) > 0; /* it may be meant as a limit */
     g_string_append_printf(text, ", expected %s%s", is_exact ? "exactly " : "", wanted);
 }
 

@@ -171,3 +171,4 @@ def test_the_expectations_in_the_readme_are_limits(crashq):
     system = "duration: 5s\nqueues: {q: {}}\nproducers: {p: {queue: q, rate: 50/s}}\nconsumers: {c: {queue: q}}\n"
     crashq("run", crashq.write("s.yaml", system + expect))
     assert "expected exactly 5" in crashq("run", "s.yaml", "--set", "expect.duplicated=5", status=1).stdout
+    assert "expected 3..5" in crashq("run", "s.yaml", "--set", "expect.duplicated=3..5", status=1).stdout
