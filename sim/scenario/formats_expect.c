@@ -79,3 +79,31 @@ void format_variant_expect(struct tree_node *overlay, const struct tree_node *ro
     if (own && own->items->len == 0)
         shared_remove(own, map_under(root, "expect"));
 }
+
+/* Format 1 printed each value without a comparison as an equation: "availability = 100%". A web page
+ * may have put no-break spaces into the text. */
+static char *expectation_plain(const char *text, guint64 format)
+{
+    GString *plain = g_string_new(text);
+    g_string_replace(plain, "\u00a0", " ", 0);
+    if (format == 1) {
+        g_string_replace(plain, " at least ", " = ", 1);
+        g_string_replace(plain, " at most ", " = ", 1);
+    }
+    return g_string_free(plain, FALSE);
+}
+
+bool format_expectation_is(const char *stored, guint64 format, const char *text)
+{
+    if (stored == NULL || text == NULL)
+        return stored == text;
+    g_autofree char *before = expectation_plain(stored, format), *now = expectation_plain(text, format);
+    for (int windowed = 0; format <= FORMAT_NARROW && windowed < 2; windowed++)
+        for (const char *rest = strchr(before, ' '); rest != NULL; rest = strchr(rest + 1, ' ')) {
+            g_autofree char *name = g_strndup(before, (size_t)(rest - before));
+            g_autofree char *full = measure_spelled_out(name, windowed);
+            if (full != NULL && g_str_has_prefix(now, full) && g_str_equal(now + strlen(full), rest))
+                return true;
+        }
+    return g_str_equal(before, now);
+}

@@ -21,7 +21,7 @@ int64_t offset_unit_ns(const char *name)
     return rate_text_matches("(^|[ _([-])ms[])]?$", name) ? NS_PER_MS : 0;
 }
 
-bool offset_read(const char *cell, char mark, int64_t unit_ns, int64_t *ret_ns)
+static bool offset_read(const char *cell, char mark, int64_t unit_ns, int64_t *ret_ns)
 {
     int64_t millionths;
     if (unit_ns == 0 || !csv_cell_number(cell, mark, 6, &millionths) ||

@@ -20,11 +20,8 @@ enum time_form time_form_of(const char *cell, int64_t unit_ns);
  * gap. Returns NULL, or the problem with its line, which the caller frees. */
 char *rate_rows_time(GArray *rows, char mark, int64_t unit_ns);
 
-/* Revision 1 uses the rest too. */
-
 /* The unit in a name such as time_s or minute; 0: there is none. */
 int64_t offset_unit_ns(const char *name);
-bool offset_read(const char *cell, char mark, int64_t unit_ns, int64_t *ret_ns);
 /* Compares values that begin with a time in nanoseconds. */
 int rate_time_compare(const void *left, const void *right);
 

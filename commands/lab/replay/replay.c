@@ -15,7 +15,6 @@
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/trace/trace.h"
 #include "sim/scenario/formats.h"
-#include "sim/scenario/measure.h"
 
 static const char *breached_name(struct property_set breached)
 {
@@ -189,36 +188,9 @@ static int replay_in_shape(struct replay *replay, struct world_shape *shape, gbo
     return status;
 }
 
-/* Format 1 printed each value without a comparison as an equation: "availability = 100%". A web page
- * may have put no-break spaces into the text. */
-static char *expectation_plain(const char *text, guint64 format)
-{
-    GString *plain = g_string_new(text);
-    g_string_replace(plain, "\u00a0", " ", 0);
-    if (format == 1) {
-        g_string_replace(plain, " at least ", " = ", 1);
-        g_string_replace(plain, " at most ", " = ", 1);
-    }
-    return g_string_free(plain, FALSE);
-}
-
-/* The short names of an earlier format have become full names. */
 static bool expectation_is_recorded(const struct repro *recorded, const char *text)
 {
-    if (g_strcmp0(recorded->expectation, text) == 0)
-        return true;
-    if (recorded->expectation == NULL || text == NULL)
-        return false;
-    g_autofree char *before = expectation_plain(recorded->expectation, recorded->format);
-    g_autofree char *now = expectation_plain(text, recorded->format);
-    for (int windowed = 0; recorded->format <= FORMAT_NARROW && windowed < 2; windowed++)
-        for (const char *rest = strchr(before, ' '); rest != NULL; rest = strchr(rest + 1, ' ')) {
-            g_autofree char *name = g_strndup(before, (size_t)(rest - before));
-            g_autofree char *full = measure_spelled_out(name, windowed);
-            if (full != NULL && g_str_has_prefix(now, full) && g_str_equal(now + strlen(full), rest))
-                return true;
-        }
-    return g_str_equal(before, now);
+    return format_expectation_is(recorded->expectation, recorded->format, text);
 }
 
 /* A reproducer names only the first failure of each kind. In another release, a new one can come before it. */
