@@ -96,3 +96,22 @@ struct json_object *stored_json_tree(const char *directory, int *ret_status)
     result_migrate(tree, directory);
     return g_steal_pointer(&tree);
 }
+
+struct json_object *stored_json_peek(const char *directory, const char *name)
+{
+    g_autofree char *path = g_build_filename(directory, name, NULL), *problem = NULL;
+    g_autofree char *text = g_file_test(path, G_FILE_TEST_IS_REGULAR) ? text_file_read(path, NULL, NULL) : NULL;
+    return text != NULL ? stored_json_parse(text, &problem) : NULL;
+}
+
+bool stored_json_blocks_resume(const char *directory, const char *name)
+{
+    g_autoptr(json_object) tree = stored_json_peek(directory, name);
+    if (field(tree, "crashq") == NULL || field_is(tree, "crashq", CRASHQ_VERSION))
+        return false;
+    cli_say(stderr,
+            "crashq: cannot resume: crashq %s wrote %s, and a seed can give other events in each release. Resume "
+            "with that version, choose another --out, or start again with --force instead of --resume\n",
+            field_text(tree, "crashq"), directory);
+    return true;
+}

@@ -1,11 +1,12 @@
 """Opens the folder `cases` of the releases' archives, and tests that no command mixes the runs of two releases."""
 import json
 import re
+import shlex
 import shutil
 
 import pytest
 
-DROPPED = "no longer exists and is ignored"
+DROPPED = "dropped the key"
 
 
 @pytest.fixture
@@ -112,7 +113,27 @@ def test_a_stored_revision_is_dropped_with_a_note(crashq, stored, name):
 @pytest.mark.parametrize("name, key", [("simulator", "simulator-revision"), ("profile", "profile-revision")])
 def test_a_reproducer_with_a_revision_says_so(crashq, stored, command, name, key):
     stored(f"c6186582/cases/revisions/{name}")
-    assert crashq(command, "old", status=(0, 1)).stderr.count(f"'{key}' {DROPPED}") == 1
+    assert crashq(command, "old", status=(0, 1)).stderr.count(f"{DROPPED} '{key}'") == 1
+
+
+def test_the_note_claims_no_difference_for_identical_events(crashq, stored):
+    stored("c6186582/cases/revisions/newest")
+    done = crashq("replay", "old", "--json", status=(0, 1))
+    assert json.loads(done.stdout)["identical"]
+    assert DROPPED in done.stderr and "differ" not in done.stderr
+
+
+def test_a_replay_keeps_the_defaults_of_its_reproducer_and_a_run_takes_todays(crashq, stored):
+    def replayed():
+        return json.loads(crashq("replay", "old", "--json").stdout)["replayed"]["fingerprint"]
+
+    reproducer = stored("c6186582/cases/revisions/profile") / "repro.yaml"
+    crashq("run", "old/scenario.yaml", "--out", "new")
+    assert "tcp: simple" in reproducer.read_text()
+    assert "tcp: linux" in (crashq.directory / "new/repro.yaml").read_text()
+    before = replayed()
+    reproducer.write_text(reproducer.read_text().replace("fsync: never", "fsync: each"))  # the profile's default
+    assert replayed() != before
 
 
 @pytest.mark.parametrize("setting", ["simulator-revision=1", "profile-revision=1"])
@@ -135,5 +156,49 @@ def test_resume_leaves_the_result_of_another_release_alone(crashq, releases, rel
     shutil.copytree(results / folder, crashq.directory / "old")
     before = files_of(crashq.directory / "old")
     verb, file, *options = command.split()
-    assert "version" in crashq(verb, results / file, *options, "--runs", 3, "--out", "old", "--resume", status=2).stderr
+    said = crashq(verb, results / file, *options, "--runs", 3, "--out", "old", "--resume", status=2).stderr
+    assert f"crashq {crashq.result('old')['crashq']} wrote old" in said
     assert files_of(crashq.directory / "old") == before
+
+
+@pytest.mark.parametrize("folder, command", [
+    ("tune", "tune variants.yaml --only sync --vary network.latency=5ms,1ms --minimize confirm.p50 --runs 6"),
+    ("shard-1", "run loses.yaml --runs 2 --shard 1/2")])
+def test_resume_names_the_release_of_a_tuning_or_a_shard(crashq, releases, stored, folder, command):
+    stored(f"c6186582/results/{folder}")
+    verb, file, *options = command.split()
+    done = crashq(verb, releases / "c6186582/results" / file, *options, "--out", "old", "--resume", status=2)
+    assert "crashq 0.9.0 wrote old" in done.stderr
+
+
+def test_a_replaced_hunt_mentions_resume_only_if_that_would_work(crashq, stored):
+    shutil.copy(stored("c6186582/results/hunt") / "scenario.yaml", crashq.directory)
+
+    def offers_resume(*options):
+        said = crashq("hunt", "scenario.yaml", *options, "--runs", 1, "--out", "old", "--force", status=(0, 1, 3)).stderr
+        assert "replacing" in said
+        return "--resume" in said
+
+    assert not offers_resume()
+    assert offers_resume()
+    assert not offers_resume("--set", "network.latency=3ms")
+
+
+# ---- results without a single run or a scorecard
+
+
+@pytest.mark.parametrize("command", ["trace", "replay"])
+@pytest.mark.parametrize("folder, kind", [("table", "a table of failures"), ("survey", "a survey")])
+def test_the_advice_for_a_result_without_a_reproducer_works(crashq, stored, command, folder, kind):
+    stored(f"c6186582/results/{folder}")
+    said = crashq(command, "old", status=2).stderr
+    assert f"old holds {kind}" in said
+    crashq(*shlex.split(said.rpartition(": crashq ")[2]), "--out", "one", status=(0, 1, 3))
+    assert crashq.result("one")["kind"] == "run" and crashq.result("one")["struck"]["in_runs"] == 1
+    crashq(command, "one", status=(0, 1, 3))
+
+
+def test_a_survey_is_not_told_that_every_tuning_has_a_csv_report(crashq, releases):
+    results = releases / "c6186582/results"
+    assert "'tune --vary'" in crashq("report", results / "survey", "-o", "survey.csv", status=2).stderr
+    crashq("report", results / "tune", "-o", "tune.csv")

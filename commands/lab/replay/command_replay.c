@@ -19,13 +19,9 @@ struct replay_options {
 /* A reproducer needs no result beside it, so a missing or damaged one is no error. */
 static void original_read(struct replay *replay)
 {
-    g_autofree char *name = g_path_get_basename(replay->recorded->file), *text = NULL, *problem = NULL;
+    g_autofree char *name = g_path_get_basename(replay->recorded->file);
     g_autofree char *directory = g_path_get_dirname(replay->recorded->file);
-    g_autofree char *path = g_build_filename(directory, "result.json", NULL);
-    int status = EXIT_HELD;
-    if (g_str_equal(name, "repro.yaml") && g_file_test(path, G_FILE_TEST_IS_REGULAR))
-        text = stored_read(path, &status);
-    g_autoptr(json_object) result = text != NULL ? stored_json_parse(text, &problem) : NULL;
+    g_autoptr(json_object) result = g_str_equal(name, "repro.yaml") ? stored_json_peek(directory, "result.json") : NULL;
     replay->original = field(result, "verdict") != NULL ? result_outcome(result) : OUTCOME_SKIPPED;
     replay->of_several = field_number(result, "runs") > 1;
 }

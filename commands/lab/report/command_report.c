@@ -221,7 +221,8 @@ static int reports_read(GPtrArray *reports, const struct report_options *options
         if (format->scores && report_scorecards(report) == NULL && report->estimates == NULL &&
             report->matrix == NULL) {
             cli_say(stderr,
-                    "crashq: %s has no scorecard for a CSV file. Runs, comparisons, sweeps and tunings have one\n",
+                    "crashq: %s has no scorecard for a CSV file. Runs, comparisons and sweeps have one, and so does "
+                    "the winner of 'tune --vary'. Read the numbers from its result.json instead\n",
                     (const char *)directories->pdata[i]);
             return EXIT_USAGE;
         }

@@ -395,14 +395,13 @@ static void outcome_count(struct hunt *hunt, const struct outcome *outcome)
     guide_learn(&hunt->guide, &one.recipe, outcome->marks, outcome->events);
 }
 
-/* Sets `untested`. The journal holds no reasons, so this repeats the first seed that was counted. */
+/* Sets `untested`. The journal holds no reasons, so this repeats the first seed. */
 static void untested_find(struct hunt *hunt)
 {
-    if (hunt->testing > 0 || hunt->injected.runs == 0 || hunt_generates(hunt) || hunt_failures(hunt) > 0 ||
+    if (hunt->testing > 0 || hunt->runs == 0 || hunt_generates(hunt) || hunt_failures(hunt) > 0 ||
         (hunt_is_real(hunt) && cli_interrupted()))
         return;
-    guint64 seed = hunt->from + hunt->runs - hunt->injected.runs;
-    struct run_result *result = run_one_bounded(hunt->shape, seed, G_MAXUINT64);
+    struct run_result *result = run_one_bounded(hunt->shape, hunt->from, G_MAXUINT64);
     hunt->untested = untested_reason(hunt->shape, result);
     run_result_free(result);
 }

@@ -108,7 +108,7 @@ static const struct scenario *hunt_faults(const struct hunt *hunt)
 static char *hunt_vacuous(const struct hunt *hunt)
 {
     int fault = injected_never(hunt_scenario(hunt), &hunt->injected);
-    if (hunt->injected.runs == 0)
+    if (hunt->runs == 0)
         return NULL;
     if (fault >= 0)
         return g_strdup_printf("the fault '%s' never occurred. 'crashq run' shows why",
@@ -333,8 +333,11 @@ gboolean hunt_write(const struct hunt *hunt)
 
 void hunt_forget(const struct hunt *hunt)
 {
+    g_autoptr(json_object) earlier = stored_json_peek(hunt->directory, "result.json");
+    bool can_continue = field_is(earlier, "crashq", CRASHQ_VERSION) && field_is(earlier, "digest", hunt->digest);
     if (!hunt->request->output.quiet && directory_has(hunt->directory, "result.json"))
-        cli_say(stderr, "crashq: replacing the earlier hunt in %s; --resume would continue it\n", hunt->directory);
+        cli_say(stderr, "crashq: replacing the earlier result in %s%s\n", hunt->directory,
+                can_continue ? "; --resume would continue it" : "");
     g_autoptr(GDir) directory = g_dir_open(hunt->directory, 0, NULL);
     for (const char *name; directory != NULL && (name = g_dir_read_name(directory)) != NULL;) {
         g_autofree char *inside = g_build_filename(hunt->directory, name, NULL);
@@ -383,8 +386,6 @@ static gboolean marks_read(const struct hunt *hunt, struct json_object *tree, co
 
 static gboolean risk_read(struct risk *risk, struct json_object *tree)
 {
-    if (field(tree, "at_risk.runs") == NULL)
-        return TRUE;
     for (uint32_t queue = 0; queue < risk->queue_count; queue++) {
         struct json_object *entry = field_item(tree, "at_risk.queues", queue);
         if (!number_read(entry, "struck", &risk->queues[queue].injected) ||
@@ -417,8 +418,8 @@ static gboolean state_take(struct hunt *hunt, struct json_object *tree)
     if (!field_is(tree, "digest", hunt->digest) || !number_read(tree, "seed", &hunt->from) ||
         !field_whole(tree, "runs", 0, G_MAXINT64, &hunt->runs))
         return FALSE;
-    if (!injected_read(tree, hunt_faults(hunt), &hunt->injected) || hunt->injected.runs > hunt->runs ||
-        (hunt->injected.runs > 0 && !field_whole(tree, "runs_testing_all", 0, hunt->injected.runs, &hunt->testing)))
+    if (!injected_read(tree, hunt_faults(hunt), &hunt->injected) || hunt->injected.runs != hunt->runs ||
+        !field_whole(tree, "runs_testing_all", 0, hunt->runs, &hunt->testing))
         return FALSE;
     if (hunt->swarm != NULL && !swarm_read(hunt, tree))
         return FALSE;
@@ -444,11 +445,7 @@ gboolean hunt_read(struct hunt *hunt, int *ret_status)
         *ret_status = EXIT_USAGE;
         return FALSE;
     }
-    if (!field_is(tree, "crashq", CRASHQ_VERSION)) {
-        cli_say(stderr,
-                "crashq: crashq %s wrote %s, and a seed can give other events in each release. Resume with that "
-                "version, or start a new hunt with another --out\n",
-                field_text(tree, "crashq"), hunt->directory);
+    if (stored_json_blocks_resume(hunt->directory, "result.json")) {
         *ret_status = EXIT_USAGE;
         return FALSE;
     }

@@ -142,5 +142,5 @@ bool injected_read(struct json_object *result, const struct scenario *scenario, 
         *ret = injected;
     else
         injected_clear(&injected);
-    return whole || stored == NULL;
+    return whole;
 }

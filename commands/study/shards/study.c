@@ -154,6 +154,8 @@ static gboolean description_continues(const struct description *description, con
     if (g_file_get_contents(path, &stored, NULL, NULL) ? g_str_equal(stored, description->json)
                                                        : !g_file_test(result, G_FILE_TEST_EXISTS))
         return TRUE;
+    if (stored_json_blocks_resume(directory, stored != NULL ? RESULT_SHARD_FILE : "result.json"))
+        return FALSE;
     cli_say(stderr,
             "crashq: cannot resume: %s belongs to another scenario, other options or another build of crashq. "
             "Repeat the first command, or start again with --force instead of --resume\n",
