@@ -7,8 +7,8 @@
  * A part is the original or one result. It has a task for each branch of its route. A record is freed when its job has
  * succeeded and no consumer has anything left to do for it, so a message without a record is a duplicate.
  *
- * In a backlog, most jobs have only been published. Such a job is parked: three times replace its record, until the next
- * lookup rebuilds it. */
+ * In a backlog, most jobs have only been published. Such a job is parked: three times replace its record, until the
+ * next lookup rebuilds it. */
 #ifndef CRASHQ_JOBS_RECORDS_H
 #define CRASHQ_JOBS_RECORDS_H
 

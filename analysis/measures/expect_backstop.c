@@ -11,7 +11,6 @@
 #include "analysis/measures/overload.h"
 #include "analysis/measures/unserved_jobs.h"
 #include "analysis/text/numbers.h"
-#include "sim/scenario/text_file.h"
 
 #define WHOLE_RUN UINT32_MAX
 enum {
@@ -23,6 +22,8 @@ struct question {
     const struct scenario *scenario;
     const struct scenario_expectation *expectation;
     const struct measures *run;
+    const struct measures *const *pooled; /* the runs whose mean decides; NULL: each run does */
+    size_t count;
     GString *why, *advice;
 };
 
@@ -62,17 +63,6 @@ static bool tests(const struct question *question, const struct scenario_expecta
 {
     g_autofree char *path = queue_path(question->scenario, queue, name);
     return g_str_equal(expectation->path, path);
-}
-
-G_GNUC_PRINTF(2, 3)
-static void option_append(GString *advice, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    g_autofree char *setting = g_strdup_vprintf(format, arguments);
-    va_end(arguments);
-    g_autofree char *word = text_shell_word(setting);
-    g_string_append_printf(advice, " --set %s", word);
 }
 
 /* ---- overload ---- */
@@ -149,7 +139,8 @@ static void burst_advise(const struct question *question)
         double messages = producer_steady_rate(producer) * in_seconds(scenario->duration_ns);
         if (producer->curve != NULL || producer->arrivals == ARRIVALS_CLOSED_LOOP)
             messages = producer_attempts(question->run, producer);
-        option_append(question->advice, "%s.messages=%.0f", subject, fmax(1, round(messages / producer->count)));
+        g_string_append_printf(question->advice, " --set %s.messages=%.0f", subject,
+                               fmax(1, round(messages / producer->count)));
     }
 }
 
@@ -195,21 +186,35 @@ static void unknown_overload_advise(const struct question *question)
     g_autofree char *path = queue_path(scenario, queue, "jobs.overload");
     if (!overload_is_observable(scenario) || (load <= FULL_LOAD && scenario->fault_count == 0)) {
         g_string_assign(question->why, unknown_overload_reason(scenario));
-        g_string_assign(question->advice, ". To do without it, add");
-        option_append(question->advice, "expect.%s=off", path);
+        g_autofree char *setting = g_strconcat("expect.", path, "=off", NULL), *quoted = g_shell_quote(setting);
+        g_string_printf(question->advice, ". To do without it, add --set %s", queue == WHOLE_RUN ? setting : quoted);
         return;
     }
     g_string_assign(question->why, load > FULL_LOAD ? "the run has too few jobs to confirm the estimated overload"
                                                     : "the faults leave too little time without them");
     g_string_assign(question->advice, ". To decide, add");
     if (scenario->fault_count > 0)
-        option_append(question->advice, "faults=[]");
+        g_string_append(question->advice, " --set 'faults=[]'");
     if (load > FULL_LOAD)
-        option_append(question->advice, "duration=%.0fs",
-                      ceil(in_seconds(scenario->duration_ns) * fmax(2, jobs_to_show(1 - 1 / load) / fmax(1, jobs))));
+        g_string_append_printf(
+            question->advice, " --set duration=%.0fs",
+            ceil(in_seconds(scenario->duration_ns) * fmax(2, jobs_to_show(1 - 1 / load) / fmax(1, jobs))));
 }
 
 /* ---- doubtful jobs ---- */
+
+static double deciding_value(const struct question *question, uint32_t queue, const char *name)
+{
+    if (question->pooled == NULL)
+        return queue_value(question, queue, name);
+    double sum = 0;
+    struct question each = *question;
+    for (size_t run = 0; run < question->count; run++) {
+        each.run = question->pooled[run];
+        sum += queue_value(&each, queue, name);
+    }
+    return sum / (double)question->count;
+}
 
 /* Whether the expectation would not hold if the jobs with this doubt were not served. */
 static bool doubt_decides(const struct question *question, uint32_t queue, const char *doubt)
@@ -226,7 +231,7 @@ static bool doubt_decides(const struct question *question, uint32_t queue, const
     g_autofree char *processing = queue_path(question->scenario, queue, "outage.processing");
     for (guint i = 1; i < paths->len; i++) { /* only a short name with a limit has more than one */
         if (g_str_equal(paths->pdata[i], uptime))
-            return !expectation_accepts(expectation, 1 - queue_value(question, queue, share));
+            return !expectation_accepts(expectation, 1 - deciding_value(question, queue, share));
         if (g_str_equal(paths->pdata[i], processing))
             return !expectation_accepts(expectation, queue_value(question, queue, outage));
     }
@@ -245,7 +250,7 @@ static void waiting_explain(const struct question *question, uint32_t queue)
     double deadline_s = fmax(in_seconds(question->scenario->deadline_ns), EXAMPLE_JOB_TIMES * job_s);
     if (measures_get(question->run, question->expectation->path).unit == MEASURE_SECONDS)
         deadline_s = fmax(deadline_s, question->expectation->low);
-    option_append(question->advice, "measures.deadline=%.0fs", ceil(deadline_s));
+    g_string_append_printf(question->advice, " --set measures.deadline=%.0fs", ceil(deadline_s));
 }
 
 static void dead_letters_explain(const struct question *question, uint32_t queue)
@@ -287,7 +292,7 @@ void backstop_judge(const struct scenario *scenario, struct expectation_result *
                     const struct measures *const *runs, const uint64_t *seeds, size_t count)
 {
     g_autoptr(GString) why = g_string_new(NULL), advice = g_string_new(NULL);
-    struct question question = {scenario, result->expectation, NULL, why, advice};
+    struct question question = {scenario, result->expectation, NULL, result->pooled ? runs : NULL, count, why, advice};
     bool lacks_overload = result->verdict == OUTCOME_UNTESTED && result->gap == NULL &&
                           tests(&question, result->expectation, own_queue(&question), "jobs.overload");
     for (size_t run = 0; run < count && why->len == 0; run++) {

@@ -1,5 +1,6 @@
-/* Keeps an expectation about time or availability from passing if the run has not shown that the system serves its jobs:
- * because a steady load exceeds its capacity (overload.h), or because doubtful jobs decide it (unserved_jobs.h). */
+/* Keeps an expectation about time or availability from passing if the run has not shown that the system serves its
+ * jobs: because a steady load exceeds its capacity (overload.h), or because doubtful jobs decide it
+ * (unserved_jobs.h). */
 #ifndef CRASHQ_MEASURES_EXPECT_BACKSTOP_H
 #define CRASHQ_MEASURES_EXPECT_BACKSTOP_H
 

@@ -1,6 +1,6 @@
-/* Decides whether a steady load exceeds what a queue's workers finish, and computes `jobs.load` and `jobs.overload`. The
- * scenario gives a lower bound and an estimate (steady_load.h). The run can confirm or refute the estimate, and reveals
- * the bottlenecks that it lacks.
+/* Decides whether a steady load exceeds what a queue's workers finish, and computes `jobs.load` and `jobs.overload`.
+ * The scenario gives a lower bound and an estimate (steady_load.h). The run can confirm or refute the estimate, and
+ * reveals the bottlenecks that it lacks.
  *
  * It counts the jobs that come due and the jobs that a worker starts for the first time. Starts are compared, because
  * long jobs also pile up in a healthy system until the first ones end. A queue is overloaded if its waiting jobs grow

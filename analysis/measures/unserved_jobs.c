@@ -22,11 +22,18 @@ struct group_service {
     int64_t failed_due_ns[SHORTFALLS]; /* of its latest job that ended this way; -1: none */
 };
 
+enum period_kind {
+    PERIOD_WAIT,     /* of one job */
+    PERIOD_LOSSES,   /* the jobs that came due in it were all lost later, so the workers may have been busy meanwhile */
+    PERIOD_FAILURES, /* they all failed in another way, which is a stop */
+    PERIOD_KINDS,
+};
+
 struct queue_service {
     uint64_t shortfalls[SHORTFALLS];
-    GArray *periods[SHORTFALLS], *in_a_row[SHORTFALLS]; /* united; NULL: none */
-    int64_t patience_ns;                                /* a longer wait is doubtful */
-    uint16_t fates_known, fates_permitted;              /* a bit for each enum job_fate */
+    GArray *periods[SHORTFALLS][PERIOD_KINDS]; /* united; NULL: none */
+    int64_t patience_ns;                       /* a longer wait is doubtful */
+    uint16_t fates_known, fates_permitted;     /* a bit for each enum job_fate */
 };
 
 struct unserved_jobs {
@@ -103,20 +110,18 @@ struct unserved_jobs *unserved_jobs_copy(const struct unserved_jobs *jobs)
     OWN(copy->groups, jobs->scenario->producer_count);
     OWN(copy->queues, jobs->scenario->queue_count + 1);
     for (uint32_t queue = 0; queue <= jobs->scenario->queue_count; queue++)
-        for (enum shortfall kind = 0; kind < SHORTFALLS; kind++) {
-            array_own(&copy->queues[queue].periods[kind]);
-            array_own(&copy->queues[queue].in_a_row[kind]);
-        }
+        for (enum shortfall kind = 0; kind < SHORTFALLS; kind++)
+            for (enum period_kind period = 0; period < PERIOD_KINDS; period++)
+                array_own(&copy->queues[queue].periods[kind][period]);
     return copy;
 }
 
 void unserved_jobs_free(struct unserved_jobs *jobs)
 {
     for (uint32_t queue = 0; queue <= jobs->scenario->queue_count; queue++)
-        for (enum shortfall kind = 0; kind < SHORTFALLS; kind++) {
-            g_clear_pointer(&jobs->queues[queue].periods[kind], g_array_unref);
-            g_clear_pointer(&jobs->queues[queue].in_a_row[kind], g_array_unref);
-        }
+        for (enum shortfall kind = 0; kind < SHORTFALLS; kind++)
+            for (enum period_kind period = 0; period < PERIOD_KINDS; period++)
+                g_clear_pointer(&jobs->queues[queue].periods[kind][period], g_array_unref);
     g_free(jobs->queues);
     g_free(jobs->groups);
     g_free(jobs);
@@ -200,7 +205,7 @@ static void shortfall_add(struct sorting *sorting, uint32_t queue, enum shortfal
     sorting->counted |= 1U << kind;
     sorting->found |= 1U << kind;
     if (span_ns(wait) >= sorting->recorder->traffic[queue].serving.thresholds.min_length_ns)
-        period_add(sorting, &service->periods[kind], wait);
+        period_add(sorting, &service->periods[kind][PERIOD_WAIT], wait);
 }
 
 /* Whether the previous job of its group ended in the same way. */
@@ -215,8 +220,9 @@ static void failure_add(struct sorting *sorting, uint32_t queue, enum shortfall 
 {
     const struct job_summary *job = sorting->job;
     shortfall_add(sorting, queue, kind, kind == UNSERVED_PUBLISH ? (struct time_span){0} : wait);
+    enum period_kind series = kind == UNSERVED_WORK && job->fate == JOB_LOST ? PERIOD_LOSSES : PERIOD_FAILURES;
     if (follows_failure(sorting, kind))
-        period_add(sorting, &sorting->jobs->queues[queue].in_a_row[kind],
+        period_add(sorting, &sorting->jobs->queues[queue].periods[kind][series],
                    (struct time_span){sorting->jobs->groups[job->source].failed_due_ns[kind], job->due_ns});
 }
 
@@ -305,31 +311,41 @@ void unserved_jobs_add(const struct recorder *recorder, const struct job_record 
 
 /* ---- results ---- */
 
+/* Returns whether any period was long enough. */
+static bool long_periods_append(GArray *list, const GArray *periods, int64_t min_length_ns)
+{
+    guint before = list->len;
+    for (guint i = 0; periods != NULL && i < periods->len; i++) {
+        struct time_span span = periods_at(periods, i);
+        if (span_ns(span) >= min_length_ns)
+            periods_append(list, span.start_ns, span.end_ns);
+    }
+    return list->len > before;
+}
+
+/* A series of failures ends with its last job, a moment before the next one begins to wait. So short gaps close. */
+static void periods_merge(GArray *united, GArray *const *lists, guint count, int64_t min_length_ns)
+{
+    bool has_more = false;
+    for (guint i = 0; i < count; i++)
+        has_more |= long_periods_append(united, lists[i], min_length_ns);
+    if (!has_more)
+        return;
+    periods_unite(united);
+    periods_bridge(united, min_length_ns);
+}
+
 void unserved_periods_join(const struct recorder *recorder, uint32_t queue, enum shortfall kind, GArray *outages,
                            GArray **standstills)
 {
-    const struct queue_service *service = &recorder->unserved->queues[queue];
-    const GArray *waits = service->periods[kind], *series = service->in_a_row[kind];
+    GArray *const *periods = recorder->unserved->queues[queue].periods[kind];
     int64_t min_length_ns = recorder->traffic[queue].serving.thresholds.min_length_ns;
-    if (waits == NULL && series == NULL)
+    periods_merge(outages, periods, PERIOD_KINDS, min_length_ns);
+    if (standstills == NULL || periods[PERIOD_FAILURES] == NULL)
         return;
-    if (waits != NULL)
-        g_array_append_vals(outages, waits->data, waits->len);
-    for (guint i = 0; series != NULL && i < series->len; i++) {
-        struct time_span span = periods_at(series, i);
-        if (span_ns(span) < min_length_ns)
-            continue;
-        *standstills = *standstills != NULL ? *standstills : periods_new();
-        periods_append(*standstills, span.start_ns, span.end_ns);
-        periods_append(outages, span.start_ns, span.end_ns);
-    }
-    periods_unite(outages);
-    if (series == NULL || *standstills == NULL)
-        return;
-    /* A series ends with its last job, a moment before the next one begins to wait. */
-    periods_unite(*standstills);
-    periods_bridge(*standstills, min_length_ns);
-    periods_bridge(outages, min_length_ns);
+    if (*standstills == NULL)
+        *standstills = periods_new();
+    periods_merge(*standstills, &periods[PERIOD_FAILURES], 1, min_length_ns);
 }
 
 double unserved_share(const struct measured_run *run, enum shortfall kind)
@@ -348,22 +364,46 @@ double unserved_share(const struct measured_run *run, enum shortfall kind)
     return worst;
 }
 
+struct queue_range measured_queue_range(const struct measured_run *run)
+{
+    if (run->traffic == run->all)
+        return (struct queue_range){0, run->recorder->scenario->queue_count + 1};
+    uint32_t queue = (uint32_t)(run->traffic - run->recorder->traffic);
+    return (struct queue_range){queue, queue + 1};
+}
+
+/* The share of the long waits that no outage contains. The others already count against availability. */
+static double unexplained_share(const struct measured_run *run)
+{
+    struct queue_range queues = measured_queue_range(run);
+    int64_t all_ns = 0, unexplained_ns = 0;
+    for (uint32_t queue = queues.first; queue < queues.end; queue++) {
+        const GArray *waits = run->recorder->unserved->queues[queue].periods[DOUBT_WAITING][PERIOD_WAIT];
+        for (guint i = 0; waits != NULL && i < waits->len; i++) {
+            all_ns += span_ns(periods_at(waits, i));
+            unexplained_ns += periods_outside_ns(run->recorder->traffic[queue].work.list, periods_at(waits, i));
+        }
+    }
+    return ratio((double)unexplained_ns, (double)all_ns);
+}
+
 double measured_doubtful_share(const struct measured_run *run)
 {
-    return run->recorder->guest == UINT32_MAX ? unserved_share(run, run->name) : NAN;
+    if (run->recorder->guest != UINT32_MAX)
+        return NAN;
+    return unserved_share(run, run->name) * (run->name == DOUBT_WAITING ? unexplained_share(run) : 1);
 }
 
 double measured_doubtful_outage(const struct measured_run *run)
 {
     const struct recorder *recorder = run->recorder;
-    uint32_t first = run->traffic == run->all ? 0 : (uint32_t)(run->traffic - recorder->traffic);
-    uint32_t last = run->traffic == run->all ? recorder->scenario->queue_count : first;
+    struct queue_range queues = measured_queue_range(run);
     int64_t longest_ns = 0;
-    for (uint32_t queue = first; queue <= last; queue++) {
+    for (uint32_t queue = queues.first; queue < queues.end; queue++) {
         if (recorder->unserved->queues[queue].shortfalls[run->name] == 0)
             continue;
-        g_autoptr(GArray) periods = periods_new(), series = NULL;
-        unserved_periods_join(recorder, queue, run->name, periods, &series);
+        g_autoptr(GArray) periods = periods_new();
+        unserved_periods_join(recorder, queue, run->name, periods, NULL);
         for (guint i = 0; i < periods->len; i++)
             longest_ns = MAX(longest_ns, span_ns(periods_at(periods, i)));
     }

@@ -30,10 +30,17 @@ struct unserved_jobs *unserved_jobs_copy(const struct unserved_jobs *jobs);
 void unserved_jobs_free(struct unserved_jobs *jobs);
 void unserved_jobs_add(const struct recorder *recorder, const struct job_record *record, const struct job_summary *job);
 
-/* After the last job: adds the queue's periods with this shortfall to the united list `outages`. Those in which jobs
- * failed in a row also go into `*standstills`, which can be NULL at first. */
+/* After the last job: adds the queue's periods with this shortfall to the united list `outages`. The stops among
+ * them also go into `*standstills`, which can be NULL at first, unless `standstills` is NULL. */
 void unserved_periods_join(const struct recorder *recorder, uint32_t queue, enum shortfall kind, GArray *outages,
                            GArray **standstills);
+
+struct queue_range {
+    uint32_t first, end;
+};
+/* The queue that a measure is about, or all of them, including the one for messages without a queue. */
+struct queue_range measured_queue_range(const struct measured_run *run);
+
 /* The share of the jobs with this shortfall: in the measured queue, or else in the worst producer group. */
 double unserved_share(const struct measured_run *run, enum shortfall kind);
 

@@ -41,29 +41,16 @@ struct outages work_periods_listed(const struct recorder *recorder, bool stops)
     return (struct outages){OUTAGES_OF_WORK, true, all};
 }
 
-struct queue_range {
-    const struct queue_traffic *first, *end;
-};
-
-/* The queue that a measure is about, or all of them. */
-static struct queue_range measured_queues(const struct measured_run *run)
-{
-    const struct queue_traffic *all = run->recorder->traffic;
-    if (run->traffic != run->all)
-        return (struct queue_range){run->traffic, run->traffic + 1};
-    return (struct queue_range){all, all + run->recorder->scenario->queue_count + 1};
-}
-
 double measured_work_outage(const struct measured_run *run)
 {
     bool needs_stops = run->name > 0; /* the clients of a real broker do not see them */
     if (isnan(measured_processing_outage(run)) || (needs_stops && run->recorder->view != VIEW_ALL))
         return NAN;
     struct stops worst = run->traffic->serving.stops[SIDE_DELIVERY];
-    struct queue_range queues = measured_queues(run);
-    for (const struct queue_traffic *traffic = queues.first; traffic < queues.end; traffic++) {
-        const struct stops *own = &traffic->work.parts;
-        if (!traffic->work.has_own)
+    struct queue_range queues = measured_queue_range(run);
+    for (uint32_t queue = queues.first; queue < queues.end; queue++) {
+        const struct stops *own = &run->recorder->traffic[queue].work.parts;
+        if (!run->recorder->traffic[queue].work.has_own)
             continue;
         worst.longest_ns = MAX(worst.longest_ns, own->longest_ns);
         bool is_same = own->outage.start_ns == worst.outage.start_ns && own->outage.end_ns == worst.outage.end_ns;
@@ -82,9 +69,11 @@ double measured_work_uptime(const struct measured_run *run)
     if (isnan(measured_processing_outage(run)))
         return NAN;
     g_autoptr(GArray) outages = periods_new();
-    struct queue_range queues = measured_queues(run);
-    for (const struct queue_traffic *traffic = queues.first; traffic < queues.end; traffic++)
-        g_array_append_vals(outages, traffic->work.list->data, traffic->work.list->len);
+    struct queue_range queues = measured_queue_range(run);
+    for (uint32_t queue = queues.first; queue < queues.end; queue++) {
+        const GArray *own = run->recorder->traffic[queue].work.list;
+        g_array_append_vals(outages, own->data, own->len);
+    }
     periods_unite(outages);
     double uptime = load_share_without(run->recorder, periods_in_load_ns(run->recorder, outages));
     return isnan(uptime) ? NAN : fmin(uptime, 1 - unserved_share(run, UNSERVED_WORK));
@@ -115,11 +104,11 @@ double measured_dependency_stop(const struct measured_run *run)
 unsigned work_censoring(const struct measured_run *run)
 {
     const struct recorder *recorder = run->recorder;
-    struct queue_range queues = measured_queues(run);
+    struct queue_range queues = measured_queue_range(run);
     unsigned censored = 0;
-    for (const struct queue_traffic *traffic = queues.first; recorder->failing_work != NULL && traffic < queues.end;
-         traffic++) {
-        const struct queue_work *work = &recorder->failing_work->queues[traffic - recorder->traffic];
+    for (uint32_t queue = queues.first; recorder->failing_work != NULL && queue < queues.end; queue++) {
+        const struct queue_traffic *traffic = &recorder->traffic[queue];
+        const struct queue_work *work = &recorder->failing_work->queues[queue];
         if (work->censored == 0 || work->censored_ns < traffic->work.parts.longest_ns)
             continue;
         bool is_repaired = traffic->censoring->repair[SIDE_DELIVERY] != REPAIR_NONE;

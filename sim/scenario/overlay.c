@@ -52,7 +52,7 @@ void alternatives_remove(enum key_place place, struct tree_node *map, const char
         if (place != exclusive[i].place || !g_strv_contains(exclusive[i].keys, chosen))
             continue;
         for (const char *const *key = exclusive[i].keys; *key; key++)
-            if (!g_str_equal(*key, chosen))
+            if (!g_str_equal(*key, chosen) && tree_get(map, *key) && tree_get(map, *key)->at.source == 0)
                 tree_remove(map, *key);
     }
 }

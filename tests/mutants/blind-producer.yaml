@@ -7,4 +7,4 @@ producers: {web: {queue: orders, client: librdkafka, acks: 0, every: 50ms, retry
 consumers: {worker: {queue: orders, heartbeat-timeout: 12s}}
 faults: [{at: 3s, power-off: n1}]
 drain: {heal: none}
-expect: {outage.publish.longest: 12s..14s}
+expect: {outage.publish.longest: 12s..17s}

@@ -152,8 +152,11 @@ static void failing_work_json(struct json *json, const struct experiment *experi
                 state = states[at];
             }
         }
+    bool blames_dependency = longest_s > mean_of(experiment, "outage.work.stopped") / 2;
+    if (!blames_dependency && !(mean_of(experiment, "jobs.failed_attempts") > 0))
+        return; /* the jobs failed without an attempt */
     json_open(json, "failing_work", '{');
-    if (longest_s > mean_of(experiment, "outage.work.stopped") / 2) {
+    if (blames_dependency) {
         json_string(json, "dependency", name);
         json_string(json, "state", state);
     }

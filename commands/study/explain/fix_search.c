@@ -3,7 +3,7 @@
  *   1. A witness is a failing run. The rules' remedy is tried on its seed, then each move that fits its symptoms,
  *      and some of them together. No move may weaken a guarantee.
  *   2. A plan that passes there is confirmed: on all seeds that are known to fail, with less margin, in a longer run,
- *      and on fresh seeds. No run may be overloaded, or do less work than it did before.
+ *      and on fresh seeds. No run may become overloaded, or do less work than it did before.
  *   3. If none is confirmed, the search goes on from the plan that came closest, with its failing run as the witness.
  *   4. Changes are dropped from a confirmed plan as long as the rest is confirmed, too. */
 #include "commands/study/explain/fix_search.h"
@@ -63,9 +63,14 @@ static bool run_is_sound(const struct experiment *changed, const struct run_resu
     return run != NULL && run->failure == NULL && !properties_any(run_violated(changed, run));
 }
 
-static bool run_holds(const struct experiment *changed, const struct run_result *run)
+/* The fix for a loss need not also cure an overload. */
+static bool run_holds(const struct search *search, const struct experiment *changed, const struct run_result *run)
 {
-    return run_failed_expectation(changed, run) == NULL && !(result_value(run, "jobs.overload") > 0);
+    if (run_failed_expectation(changed, run) != NULL)
+        return false;
+    if (!(result_value(run, "jobs.overload") > 0))
+        return true;
+    return result_value(search->witness.run, "jobs.overload") > 0 && run_decides_expectations(changed->scenario, run);
 }
 
 /* Only the command's own seeds have a run to compare with. */
@@ -116,7 +121,8 @@ static bool confirmation_judge(void *context, guint index, struct experiment *ch
 {
     struct confirmation *all = context;
     bool is_stress = g_array_index(all->list, struct trial_spec, index).sets != all->sets;
-    all->refuted = !(is_stress && changed == NULL) && !(run_is_sound(changed, run) && run_holds(changed, run));
+    all->refuted =
+        !(is_stress && changed == NULL) && !(run_is_sound(changed, run) && run_holds(all->search, changed, run));
     if (is_stress || !run_is_sound(changed, run))
         return !all->refuted;
     struct symptoms after = symptoms_of(changed->scenario, run);
@@ -220,7 +226,7 @@ static bool screening_judge(void *context, guint index, struct experiment *chang
     for (guint i = 0; i < plan->len && !helps; i++)
         helps = symptoms_fit(&search->witness, change_at(plan, i), &after);
     helps = helps && !cheats(search, plan, &after) && !loss_was_dodged(&search->witness, plan, &after);
-    all->passed = helps && run_holds(changed, run);
+    all->passed = helps && run_holds(search, changed, run);
     if (helps && run_failed_expectation(changed, run) != NULL)
         step_offer(search, plan, &after, symptoms_left(&search->witness, &after));
     symptoms_clear(&after);

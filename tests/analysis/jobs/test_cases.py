@@ -75,5 +75,5 @@ def test_the_slower_variant_is_never_preferred(crashq, deadline, bad, fixed):
 @pytest.mark.parametrize("deadline, on_time", [("1s", [11, 11]), ("7s", [123, 106])])
 def test_killing_a_node_does_not_hide_late_jobs(crashq, deadline, on_time):
     """With deadlines between these, the kill really helps: for a while, the worker has one copy fewer to discard."""
-    runs = [jobs_of(crashq, "kill-heals", variant, f"99% within {deadline}", status=(0, 1)) for variant in ["healthy", "killed"]]
+    runs = [jobs_of(crashq, "kill-heals", variant, f"99% within {deadline}", status=(1, 3)) for variant in ["healthy", "killed"]]
     assert [jobs["count"] - jobs["late"] for jobs in runs] == on_time

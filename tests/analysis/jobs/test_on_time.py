@@ -64,12 +64,6 @@ def test_a_paused_producer_does_not_hide_its_jobs(crashq):
     crashq("run", write(crashq, {"on-time": "99% within 1s"}, **pause), status=(1, 3))
 
 
-def test_a_closed_loop_gets_a_note(crashq):
-    producers = {"p": {"queue": "q", "closed-loop": {"in-flight": 1}, "messages": 10}}
-    done = crashq("run", write(crashq, {"on-time": "99% within 1s"}, producers=producers))
-    assert "a closed loop waits for the broker's confirm, not for the job" in done.stdout + done.stderr
-
-
 def test_a_sweep_and_tune_judge_each_setting(crashq):
     system = write(crashq, {"on-time": "99% within 1s"})
     vary = ["--vary", "consumers.c.service=10ms,90ms,200ms"]

@@ -70,7 +70,7 @@ def test_poison_messages_are_bad_requests(crashq, queues):
 @pytest.mark.parametrize("more, status", [({}, FAIL), ({"lost": "any"}, PASS)])
 def test_messages_without_a_route_are_not_served(crashq, more, status):
     producers = {"new": {"queue": "q", "rate": "5/s"}, "old": {"routing-key": "renamed", "rate": "5/s"}}
-    run(crashq, system({"availability": "99%"} | more, producers=producers), status=status)
+    run(crashq, system({"max-outage": "1s"} | more, producers=producers), status=status)
 
 
 def test_another_expectation_can_permit_dropped_jobs(crashq):
@@ -83,6 +83,18 @@ def test_messages_that_a_dead_node_never_stored_count_against_publishing(crashq)
     result = run(crashq, scenario, status=PASS)
     assert result["availability"]["publish"]["uptime"] == approx(50 / 60, abs=0.01)
     assert result["outage"]["publish"]["count"] == 1
+
+
+def test_jobs_that_a_crash_loses_from_a_backlog_are_an_outage_but_no_stop(crashq):
+    scenario = system({}, {"ack": "auto", "service": "40ms"}, {"queue": "q", "every": "20ms", "messages": 500},
+                      faults=[{"at": "8s", "kill": "consumer w", "restart": "100ms"}])
+    outage = run(crashq, scenario, status=PASS)["outage"]
+    assert outage["work"]["longest"] > 4 and outage["work"]["stopped"] == outage["delivery"]["stopped"] < 1
+
+
+def test_waits_during_an_outage_are_not_doubtful(crashq):
+    result = run(crashq, system({"availability": "10%"}, faults=NODE_DOWN), status=PASS)
+    assert result["availability"]["doubtful"]["waiting"] == approx(0, abs=0.001)
 
 
 def test_a_known_overload_fails_its_expectation_in_a_short_run(crashq):

@@ -80,12 +80,13 @@ SHEDDING = {"db": {"service": "100ms", "concurrency": 1, "max-length": 0}}
 
 def test_jobs_that_a_saturated_dependency_sheds_lower_the_availability_without_a_stop(crashq):
     result = run(crashq, system({"availability": "99%"}, [], GIVE_UP, dependencies=SHEDDING), FAIL)
-    assert result["expectations"][0]["measure"] == "availability.work.requests" and result["outage"]["work"]["longest"] == 0
+    assert result["expectations"][0]["actual"] <= result["availability"]["work"]["requests"] < 0.99
+    assert max(result["dependencies"]["db"]["longest_stop"].values()) == 0
 
 
-def test_a_rejected_job_is_no_failed_request(crashq):
-    result = run(crashq, system({"availability": "100%"}, [], GIVE_UP | {"reject": {"probability": "20%"}}), PASS)
-    assert result["messages"]["dropped"] > 0
+def test_a_rejected_job_is_unserved_but_no_failed_request(crashq):
+    result = run(crashq, system({"availability": "100%"}, [], GIVE_UP | {"reject": {"probability": "20%"}}), FAIL)
+    assert result["availability"]["work"] == {"requests": 1, "uptime": pytest.approx(0.8, abs=0.05)}
 
 
 def test_a_more_specific_expectation_takes_precedence(crashq):
