@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/text/measure_traits.h"
 #include "analysis/text/say.h"
 
 #define SHORT_TIMES "[nuµμm]?s|[nuµμm]?secs?|(?:nano|micro|milli)?seconds?|minutes?|hours?|days?"
@@ -164,8 +165,8 @@ char *axis_title(const struct drawing *drawing, char letter, const char *words, 
 
 static void axis_quantity_set(struct axis *axis, const char *path)
 {
-    axis->rate = g_regex_match_simple("^throughput\\.|\\.mistake_rate$", path, G_REGEX_RAW, 0);
-    axis->bytes = g_str_has_suffix(path, "bytes");
+    axis->rate = measure_has(path, TRAIT_PER_SECOND);
+    axis->bytes = measure_has(path, TRAIT_BYTES);
 }
 
 char *measure_title(const struct drawing *drawing, char letter, const char *path, struct axis *axis)

@@ -6,6 +6,7 @@
 #include "analysis/measures/measures.h"
 #include "analysis/result/scorecard.h"
 #include "analysis/text/numbers.h"
+#include "sim/scenario/path_patterns.h"
 
 enum { FAILOVERS_MAX = 50 }; /* the rows that fit on a page */
 
@@ -77,7 +78,7 @@ static bool leader_changed(const struct result_variant *variant, guint64 seed)
     g_autoptr(GList) paths = g_hash_table_get_keys(variant->measures);
     double changes = NAN;
     for (const GList *path = paths; path != NULL; path = path->next)
-        if (g_pattern_match_simple("queues.*.leader_changes", path->data))
+        if (path_matches(path->data, "queues.*.leader_changes"))
             changes = fmax(changes, run_measure(variant, path->data, seed));
     return changes != 0;
 }

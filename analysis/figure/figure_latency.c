@@ -423,7 +423,7 @@ static int panel_draw(struct drawing *drawing, const struct results *results, ch
     if (latencies.cdf)
         widths_write(&latencies, names);
     for (size_t i = 0; i < G_N_ELEMENTS(percentiles) && !latencies.cdf; i++)
-        if (g_str_has_suffix(measure, percentiles[i].name) && percentiles[i].share > latencies.share_max)
+        if (dot != NULL && g_str_equal(dot + 1, percentiles[i].name) && percentiles[i].share > latencies.share_max)
             figure_note(drawing, "There are too few messages for higher percentiles.");
     return status;
 }

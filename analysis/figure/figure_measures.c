@@ -7,6 +7,7 @@
 #include "analysis/figure/sweep_layout.h"
 #include "analysis/measures/comparison.h"
 #include "analysis/result/result.h"
+#include "analysis/text/measure_traits.h"
 #include "analysis/text/say.h"
 
 #define ROWS_MAX 50 /* of all panels together: a page */
@@ -260,7 +261,7 @@ int figure_compare(struct drawing *drawing, const struct results *results)
     compare_tell(drawing, results, tests);
     bool medians = false;
     for (guint i = 0; i < panels; i++)
-        medians = medians || g_regex_match_simple("\\.p[0-9]+$", chosen->pdata[i], G_REGEX_RAW, 0);
+        medians = medians || measure_has(chosen->pdata[i], TRAIT_PERCENTILE);
     if (medians && results_seeds(results) > 1 && field(comparison, "runs_for_medians") != NULL)
         figure_note(drawing, "A percentile needs at least %s runs to be significant.",
                     field_text(comparison, "runs_for_medians"));

@@ -8,6 +8,7 @@
 #include "analysis/measures/comparison.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/say.h"
+#include "sim/scenario/path_patterns.h"
 
 #define PANELS_OF_PAGE 12
 
@@ -299,7 +300,7 @@ static int sweep_draw(struct drawing *drawing, const struct results *results, en
     if (swept_begin(&swept, drawing, results, style)) {
         g_autoptr(GPtrArray) paths = question_paths(drawing, results);
         if (drawing->measures == NULL && swept.facets->len == 1 && /* facets leave no room for further panels */
-            g_regex_match_simple("(^|\\+)cluster\\.(client.)?detector", results->varied[swept.along], G_REGEX_RAW, 0))
+            path_list_matches(results->varied[swept.along], DETECTOR_KEYS))
             detector_paths_lead(results, paths, swept.lines->len == 1);
         if (drawing->measures == NULL && style == SWEPT_DIFFERENCES)
             unknown_panels_remove(&swept, paths);

@@ -7,6 +7,7 @@
 #include "analysis/figure/run_dots.h"
 #include "analysis/figure/tradeoff_table.h"
 #include "analysis/result/score_ranking.h"
+#include "analysis/text/measure_traits.h"
 
 #define STYLES 8     /* colours and marks that a reader can tell apart */
 #define PANELS_MAX 4 /* above a price */
@@ -200,9 +201,7 @@ static bool price_lead(const struct drawing *drawing, const struct results *resu
     const char *price = score_rows[SCORE_CONFIRM_MEDIAN].path;
     guint count = results->variants->len;
     if (drawing->measures != NULL)
-        return paths->len <= 1 + PANELS_MAX &&
-               (count > STYLES ||
-                g_regex_match_simple("(^|\\.)(latency|cost|detector)\\.", paths->pdata[0], G_REGEX_RAW, 0));
+        return paths->len <= 1 + PANELS_MAX && (count > STYLES || measure_has(paths->pdata[0], TRAIT_PRICE));
     bool labelled = texts != NULL && (texts->axes[0] != NULL || texts->axes[1] != NULL);
     if ((count <= ROWS_MAX && !labelled) || !variants_all_have(results, price))
         return false;

@@ -44,7 +44,7 @@ static char *candidate_name(struct json_object *candidate, const GPtrArray *keys
 
 struct candidate_runs {
     struct json_object *list;
-    const char *path;
+    const char *names[4];                        /* of the measure and its bounds; ends with NULL */
     struct result_variant shown[CANDIDATES_MAX]; /* only their measures are set */
 };
 
@@ -61,7 +61,7 @@ static bool row_has_values(const struct csv_row *row, struct json_object *values
 static const char *candidate_run_read(void *context, const struct csv_row *row)
 {
     struct candidate_runs *runs = context;
-    bool wanted = strstr(row->texts[RUNS_MEASURE], runs->path) != NULL && !isnan(row->numbers[RUNS_VALUE]);
+    bool wanted = g_strv_contains(runs->names, row->texts[RUNS_MEASURE]) && !isnan(row->numbers[RUNS_VALUE]);
     for (guint i = 0; wanted && i < CANDIDATES_MAX; i++)
         if (row_has_values(row, field(field_item(runs->list, "", i), "values")))
             result_value_add(&runs->shown[i], row->texts[RUNS_MEASURE],
@@ -75,7 +75,9 @@ static int candidate_dots_write(struct ranking *ranking, const struct results *r
     struct json_object *result = results->trees->pdata[0];
     const char *directory = results->directories->pdata[0];
     g_autofree char *file = g_build_filename(directory, runs_layout.file, NULL);
-    struct candidate_runs runs = {.list = field(result, "candidates"), .path = path};
+    g_autofree char *low = g_strconcat("bounded.", path, ".at_least", NULL);
+    g_autofree char *high = g_strconcat("bounded.", path, ".at_most", NULL);
+    struct candidate_runs runs = {.list = field(result, "candidates"), .names = {path, low, high, NULL}};
     for (guint i = 0; i < CANDIDATES_MAX; i++)
         runs.shown[i].measures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
     int status = EXIT_HELD;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/text/measure_traits.h"
 #include "analysis/text/say.h"
 #include "analysis/text/score_rows.h"
 #include "analysis/text/severity.h"
@@ -123,7 +124,7 @@ char *figure_phrase(const struct drawing *drawing, const char *phrase)
 
 /* ---- words for paths ---- */
 
-/* The first rule that matches rewrites a path. The dots, dashes and underscores that remain become spaces. */
+/* The first rule that matches rewrites a path, in which NAME stands for a name. The dots, dashes and underscores that remain become spaces. */
 struct wording {
     const char *pattern, *words;
 };
@@ -146,21 +147,21 @@ static const struct wording measure_wordings[] = {
 };
 
 static const struct wording setting_wordings[] = {
-    {"^(?:queues\\..+\\.)ship\\.every$", "interval of replication"},
-    {"^(?:queues\\..+\\.)ship\\.delay$", "delay of replication"},
-    {"^(?:queues\\..+\\.)max-length$", "maximum queue length"},
-    {"^(?:queues\\..+\\.)ttl$", "time to live"},
-    {"^(producers|consumers)\\.[^.]+\\.count$", "number of \\1"},
-    {"^producers\\.[^.]+\\.rate$", "publish rate"},
-    {"^producers\\.[^.]+\\.every$", "time between messages"},
-    {"^producers\\.[^.]+\\.size$", "message size"},
-    {"^consumers\\.[^.]+\\.service$", "service time"},
-    {"^faults\\..+\\.at$", "time of the fault"},
-    {"^faults\\..+\\.for$", "duration of the fault"},
-    {"^faults\\..+\\.restart$", "time until the restart"},
+    {"^queues\\.NAME\\.ship\\.every$", "interval of replication"},
+    {"^queues\\.NAME\\.ship\\.delay$", "delay of replication"},
+    {"^queues\\.NAME\\.max-length$", "maximum queue length"},
+    {"^queues\\.NAME\\.ttl$", "time to live"},
+    {"^(producers|consumers)\\.NAME\\.count$", "number of \\1"},
+    {"^producers\\.NAME\\.rate$", "publish rate"},
+    {"^producers\\.NAME\\.every$", "time between messages"},
+    {"^producers\\.NAME\\.size$", "message size"},
+    {"^consumers\\.NAME\\.service$", "service time"},
+    {"^faults\\.NAME\\.at$", "time of the fault"},
+    {"^faults\\.NAME\\.for$", "duration of the fault"},
+    {"^faults\\.NAME\\.restart$", "time until the restart"},
     {"^cluster\\.nodes$", "number of nodes"},
     {"^drain\\.for$", "duration of the drain"},
-    {"^(?:queues|producers|consumers|faults|exchanges)\\.(?:\"[^\"]*\"|[^.]+)\\.(.+)", "\\1"},
+    {"^(?:queues|producers|consumers|faults|exchanges)\\.NAME\\.(.+)", "\\1"},
     {"^cluster\\.(.+)", "\\1"},
     {NULL, NULL},
 };
@@ -168,20 +169,24 @@ static const struct wording setting_wordings[] = {
 static char *path_words(const char *path, const struct wording *wordings)
 {
     char *words = NULL;
+    g_autofree char *unnamed = path_without_name(path);
     for (const struct wording *rule = wordings; rule->pattern != NULL && words == NULL; rule++) {
         g_autoptr(GRegex) regex = g_regex_new(rule->pattern, G_REGEX_RAW, 0, NULL);
-        if (g_regex_match(regex, path, 0, NULL))
-            words = g_regex_replace(regex, path, -1, 0, rule->words, 0, NULL);
+        if (g_regex_match(regex, unnamed, 0, NULL))
+            words = g_regex_replace(regex, unnamed, -1, 0, rule->words, 0, NULL);
     }
     return g_strdelimit(words != NULL ? words : g_strdup(path), "._-", ' ');
 }
 
-/* Splits queues.NAME.REST and its like. NULL: the path names nothing. The caller frees the parts. */
-static GStrv subject_split(const char *path)
+/* The NAME of queues.NAME.REST and its like. NULL: the path names nothing. The caller frees it. */
+static char *owner_name(const char *path)
 {
-    g_auto(GStrv) parts = g_regex_split_simple(
-        "^(?:queues|producers|consumers|faults|exchanges)\\.(?|\"([^\"]*)\"|([^.]+))\\.", path, G_REGEX_RAW, 0);
-    return g_strv_length(parts) == 3 ? g_steal_pointer(&parts) : NULL;
+    size_t length = path_owner_length(path);
+    if (length == 0)
+        return NULL;
+    const char *name = path + strcspn(path, ".") + 1, *end = path + length - 1;
+    size_t quote = *name == '"';
+    return g_strndup(name + quote, (size_t)(end - name) - 2 * quote);
 }
 
 /* The name in the scorecard, with the noun that an axis needs. The caller frees it. */
@@ -189,22 +194,22 @@ static char *row_words(const struct score_row *row)
 {
     bool adjective = row->shown != SHOWN_AS_WHOLE && row->unit == MEASURE_COUNT && strchr(row->name, ' ') == NULL;
     return g_strconcat(row->name,
-                       g_str_has_prefix(row->path, "latency.") ? " latency"
-                       : adjective                             ? " messages"
-                                                               : "",
+                       path_matches(row->path, "latency.**") ? " latency"
+                       : adjective                           ? " messages"
+                                                             : "",
                        NULL);
 }
 
 char *measure_words(const struct drawing *drawing, const char *path)
 {
     g_autofree char *name = measure_name(path);
-    g_auto(GStrv) subject = subject_split(path);
+    g_autofree char *subject = owner_name(path);
     if (g_strcmp0(figure_label(drawing, name), name) != 0)
         return g_strdup(figure_label(drawing, name));
     const struct harm_kind *harm = harm_kind_at(path);
     g_autofree char *own = NULL;
     if (subject != NULL)
-        own = measure_words(drawing, subject[2]);
+        own = measure_words(drawing, measure_own_name(path));
     else if (score_row_at(path) != NULL)
         own = row_words(score_row_at(path));
     else if (g_str_equal(name, path) && strchr(path, ' ') == NULL)
@@ -214,7 +219,7 @@ char *measure_words(const struct drawing *drawing, const char *path)
     g_autoptr(GString) words = g_string_new(own);
     g_string_replace(words, "p999", "p99.9", 0);
     if (subject != NULL)
-        g_string_append_printf(words, ": %s", subject[1]);
+        g_string_append_printf(words, ": %s", subject);
     return figure_phrase(drawing, words->str);
 }
 
@@ -243,11 +248,11 @@ char *setting_words(const struct drawing *drawing, const char *const *paths, gui
     if (g_strv_length(zones) > 1)
         return g_strconcat(*zones[1] != '\0' ? zones[1] : "cross-zone", " latency", NULL);
     g_autofree char *words = path_words(path, setting_wordings);
-    g_auto(GStrv) subject = subject_split(path);
+    g_autofree char *subject = owner_name(path);
     for (guint i = 0; subject != NULL && paths[i] != NULL; i++) {
         g_autofree char *other = path_words(paths[i], setting_wordings);
         if (i != index && g_str_equal(words, other))
-            return g_strdup_printf("%s of %s", words, subject[1]);
+            return g_strdup_printf("%s of %s", words, subject);
     }
     return g_strdup(figure_label(drawing, words));
 }

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "analysis/figure/main_measures.h"
+#include "analysis/text/measure_traits.h"
 
 enum { LIMITS_MAX = 64 }; /* as the arrays in plots/style.gp */
 
@@ -35,13 +36,21 @@ static void limit_add(GArray *limits, struct json_object *expectation, const cha
     g_array_append_val(limits, limit);
 }
 
+static bool names_delivery(const char *text)
+{
+    g_autofree char *written = g_strndup(text, written_measure_length(text));
+    const char *condition = text + strlen(written);
+    if (measure_is(written, EXPECT_HARM_KEY " " EXPECT_NARROW_HARM_KEY))
+        return strstr(condition, "delivery-outage") != NULL || strstr(condition, "delivery_outage") != NULL;
+    return measure_is(written, "outage|availability.delivery.** outage.processing");
+}
+
 /* Whether the entry has an expectation that names the outages or the availability of delivery. */
 static bool delivery_is_named(struct json_object *entry)
 {
     struct json_object *expectation;
     for (guint i = 0; (expectation = field_item(entry, "expectations", i)) != NULL; i++)
-        if (g_regex_match_simple("(outage|availability)\\.delivery|delivery.outage|processing",
-                                 field_text(expectation, "text"), G_REGEX_RAW, 0))
+        if (names_delivery(field_text(expectation, "text")))
             return true;
     return false;
 }
@@ -52,12 +61,14 @@ static void sides_add(GArray *limits, struct json_object *entry, struct json_obj
     static const struct {
         const char *pattern;
         enum score_id publish; /* the row of delivery follows it */
-    } names[] = {{"(?<![^.])availability (?:>|at least|more|above|= 100)", SCORE_PUBLISH_AVAILABILITY},
-                 {"(?<![^.])max.outage (?:<|at most|less|below|= 0s?$)", SCORE_PUBLISH_OUTAGE}};
+    } names[] = {{"^availability (?:>|at least|more|above|= 100)", SCORE_PUBLISH_AVAILABILITY},
+                 {"^max.outage (?:<|at most|less|below|= 0s?$)", SCORE_PUBLISH_OUTAGE}};
+    const char *text = field_text(expectation, "text"), *own = measure_own_name(text);
     for (size_t i = 0; i < G_N_ELEMENTS(names) && !isnan(field_number(expectation, "limit")); i++) {
-        g_auto(GStrv) parts = g_regex_split_simple(names[i].pattern, field_text(expectation, "text"), G_REGEX_RAW, 0);
-        for (guint side = 0; g_strv_length(parts) > 1 && side < (delivery_is_named(entry) ? 1U : 2U); side++) {
-            g_autofree char *path = g_strconcat(parts[0], score_rows[names[i].publish + side].path, NULL);
+        bool is_short_name = g_regex_match_simple(names[i].pattern, own, G_REGEX_RAW, 0);
+        for (guint side = 0; is_short_name && side < (delivery_is_named(entry) ? 1U : 2U); side++) {
+            g_autofree char *path =
+                g_strdup_printf("%.*s%s", (int)(own - text), text, score_rows[names[i].publish + side].path);
             limit_add(limits, expectation, path, variant);
         }
     }
@@ -126,8 +137,8 @@ static char *condition_words(const struct drawing *drawing, const struct limit *
 /* The panel names the measure, so a plain comparison needs no name. A panel of latencies can have all percentiles. */
 char *limit_words(const struct drawing *drawing, const struct limit *limit)
 {
-    g_auto(GStrv) parts =
-        g_regex_split_simple("^\\S+(?:\\.(?=p[0-9]+ )| = )|^\\S+ (?=[<>]|at )", limit->text, G_REGEX_RAW, 0);
+    g_auto(GStrv) parts = g_regex_split_simple("^\\S+(?:\\.(?=p[0-9]+ )| = )|^\\S+ (?=[<>]|at )",
+                                               measure_own_name(limit->text), G_REGEX_RAW, 0);
     g_autofree char *condition = condition_words(drawing, limit, g_strv_length(parts) == 2 ? parts[1] : limit->text);
     return g_strconcat(figure_label(drawing, "expected"), ": ", condition, NULL);
 }

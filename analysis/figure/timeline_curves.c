@@ -6,6 +6,7 @@
 #include "analysis/figure/main_measures.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/say.h"
+#include "sim/scenario/path_patterns.h"
 
 /* Rates above this multiple of the offered rate leave the panel, and a note gives the highest one. */
 #define BURST_MAX 2
@@ -41,7 +42,7 @@ static const struct panel {
     [PANEL_P99] = {"latency.confirm.p99", NULL, ROW_P99, FORM_LATENCY},
     [PANEL_COMPLETION_P50] = {"latency.completion.p50", "completion latency, median", ROW_COMPLETION_P50, FORM_LATENCY},
     [PANEL_COMPLETION_P99] = {"latency.completion.p99", "completion latency, p99", ROW_COMPLETION_P99, FORM_LATENCY},
-    [PANEL_WAITING] = {"queues.*.length_*", "messages waiting in queues", ROW_WAITING, FORM_SAMPLES},
+    [PANEL_WAITING] = {"queues.*.length_mean|length_max", "messages waiting in queues", ROW_WAITING, FORM_SAMPLES},
 };
 
 struct curves {
@@ -124,7 +125,7 @@ static guint panels_choose(const struct curves *curves, double ems)
     guint chosen = 0;
     for (GStrv path = curves->drawing->measures; path != NULL && *path != NULL; path++) {
         guint panel = 0;
-        while (panel < PANELS && !g_pattern_match_simple(panels[panel].measures, *path))
+        while (panel < PANELS && !path_matches(*path, panels[panel].measures))
             panel++;
         chosen |= panel < PANELS ? 1U << panel : 0;
         if (panel == PANELS)

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/text/measure_traits.h"
+
 struct measure measure_less(struct measure own, struct measure base)
 {
     own.range = (struct value_range){own.range.censored | base.range.censored,
@@ -27,16 +29,9 @@ static GArray *values_gather(const char *path, const struct measures *const *run
     return values;
 }
 
-/* such as latency.confirm.p99 */
-static bool path_is_a_percentile(const char *path)
-{
-    const char *last = strrchr(path, '.');
-    return last != NULL && last[1] == 'p' && g_ascii_isdigit(last[2]);
-}
-
 struct interval comparison_interval_of(const char *path, const double *values, size_t count)
 {
-    return path_is_a_percentile(path) ? statistics_median(values, count, REPORT_CONFIDENCE)
+    return measure_has(path, TRAIT_PERCENTILE) ? statistics_median(values, count, REPORT_CONFIDENCE)
                                       : statistics_mean(values, count, REPORT_CONFIDENCE);
 }
 
@@ -48,8 +43,9 @@ struct interval comparison_interval_within(const char *path, const GArray *measu
         values[i] = g_array_index(measures, struct measure, i).value;
         ranges[i] = g_array_index(measures, struct measure, i).range;
     }
-    struct interval interval = statistics_within(path_is_a_percentile(path) ? statistics_median : statistics_mean,
-                                                 values, ranges, measures->len, REPORT_CONFIDENCE);
+    bool is_percentile = measure_has(path, TRAIT_PERCENTILE);
+    struct interval interval = statistics_within(is_percentile ? statistics_median : statistics_mean, values, ranges,
+                                                 measures->len, REPORT_CONFIDENCE);
     if (ret_p_value != NULL)
         *ret_p_value = statistics_p_value_within(&interval, values, ranges);
     return interval;

@@ -8,6 +8,7 @@
 #include "analysis/measures/expect_value.h"
 #include "analysis/measures/thresholds.h"
 #include "analysis/text/measure_names.h"
+#include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
 #include "sim/world/models.h"
 
@@ -56,7 +57,7 @@ struct tally { /* of the kinds under one limit; the amounts are the ends of a ra
 static bool harm_can_occur(const struct scenario *scenario, const struct measures *run, const struct harm_kind *kind)
 {
     bool delivers = scenario->consumer_count > 0 && !scenario_model(scenario)->facts.keeps_messages;
-    return !g_str_has_prefix(kind->path, "outage.delivery.") || delivers || !isnan(measures_get(run, kind->path).value);
+    return delivers || !measure_has(kind->path, TRAIT_DELIVERY) || !isnan(measures_get(run, kind->path).value);
 }
 
 /* The longest wait at a frozen or slowed consumer, if it is far beyond its usual work, and neither an outage nor the

@@ -4,10 +4,11 @@
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/recorder_copy.h"
+#include "analysis/text/measure_traits.h"
 
 size_t group_prefix_length(const char *path)
 {
-    return g_str_has_prefix(path, "producers.") ? (size_t)(strchr(path + strlen("producers."), '.') + 1 - path) : 0;
+    return path_matches(path, "producers.**") ? path_owner_length(path) : 0;
 }
 
 static void groups_plan(struct groups *plan, const struct scenario *scenario)
@@ -16,7 +17,7 @@ static void groups_plan(struct groups *plan, const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
         const char *path = scenario->expectations[i].path;
         expected |= group_prefix_length(path) > 0;
-        plan->detailed |= group_prefix_length(path) > 0 && strstr(path, ".latency.") != NULL;
+        plan->detailed |= group_prefix_length(path) > 0 && measure_has(path, TRAIT_LATENCY);
     }
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         plan->producers += scenario->producers[i].stage == 0;

@@ -2,9 +2,11 @@
  * one configuration in result.json, and its member `cut` has the reason. */
 #include "analysis/report/censored_note.h"
 
+#include "analysis/text/measure_traits.h"
+
 bool entry_harm_is_censored(struct json_object *entry)
 {
-    return field(entry, "cut") != NULL && !g_str_has_prefix(field_text(entry, "cut.measure"), "latency.");
+    return field(entry, "cut") != NULL && !measure_has(field_text(entry, "cut.measure"), TRAIT_LATENCY);
 }
 
 char *entry_censored_words(struct json_object *entry)

@@ -6,6 +6,7 @@
 #include "analysis/report/overload_words.h"
 #include "analysis/report/reasons.h"
 #include "analysis/text/setting_effects.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/value.h"
 
 enum { SETTINGS_MAX = 3, VALUE_BYTES_MAX = 40 };
@@ -65,7 +66,7 @@ struct json_object *deciding_of(struct json_object *entry, enum score_id row)
 static const char *short_key(struct json_object *setting)
 {
     const char *path = field_text(setting, "key"), *dot = strchr(path, '.');
-    return dot != NULL && strchr(dot + 1, '.') != NULL && !g_str_has_prefix(path, "faults") ? dot + 1 : path;
+    return dot != NULL && strchr(dot + 1, '.') != NULL && !path_matches(path, "faults.**") ? dot + 1 : path;
 }
 
 static const char *last_key(struct json_object *setting)
@@ -158,9 +159,10 @@ char *waiting_words(struct json_object *timeout)
     if (timeout == NULL || field_is(timeout, "faster_heartbeats", "true") || field_is(timeout, "value", "never"))
         return NULL;
     const char *value = field_text(timeout, "value");
-    g_auto(GStrv) parts = g_strsplit(field_text(timeout, "key"), ".", 3); /* such as producers.web.retry.timeout */
-    if (g_regex_match_simple("^(producers|consumers)\\.[^.\"]+\\..*timeout$", field_text(timeout, "key"), 0, 0))
-        return g_strdup_printf("%s waited for their %s %s", parts[0], value, g_strdelimit(parts[2], ".-", ' '));
+    const char *path = field_text(timeout, "key"); /* such as producers.web.retry.timeout */
+    g_autofree char *words = g_strdelimit(g_strdup(path + path_owner_length(path)), ".-", ' ');
+    if (path_matches(path, "producers|consumers.*.*.**") && g_str_has_suffix(words, "timeout"))
+        return g_strdup_printf("%.*s waited for their %s %s", (int)strcspn(path, "."), path, value, words);
     return g_strdup_printf("recovery waited for %s (%s)", short_key(timeout), value);
 }
 

@@ -4,6 +4,7 @@
 #include "analysis/report/scorecard_table.h"
 #include "analysis/result/run_groups.h"
 #include "analysis/text/setting_effects.h"
+#include "sim/scenario/path_patterns.h"
 
 #define SIMILAR_RATIO 1.4
 enum { NAMES_MAX = 4, LOSS_NAMES_MAX = 8, SENTENCE_BYTES_MAX = 190, RUNS_FOR_INTERVALS = 6 };
@@ -156,7 +157,8 @@ static const char *settings_of(const struct writer *writer, size_t entry)
                    g_str_equal(key, "faults")) {
             text = TEXT(writer, "%s with %s", text, keep(writer, setting_phrase(key, value)));
         } else {
-            bool is_rate = g_str_has_suffix(key, "rate") && strchr(value, '/') != NULL;
+            bool is_rate = path_list_matches(writer->compared->paths->pdata[axis], "producers.*.rate") &&
+                           strchr(value, '/') != NULL;
             text = TEXT(writer, "%s%s %s", text, joint, is_rate ? value : keep(writer, setting_phrase(key, value)));
             joint = ",";
         }
@@ -623,15 +625,16 @@ void run_groups_note_add(struct report *report, const struct compared_entries *c
     const char *sentence = groups_sentence(&writer, cause);
     struct json_object *timeout = separating_timeout(entry_of(&writer, entry_at(entries, 0)), writer.row);
     /* The rerun changed the key in all groups of clients. */
-    g_auto(GStrv) parts = g_regex_split_simple("^(?:producers|consumers)\\.[^.]+\\.", field_text(timeout, "key"), 0, 0);
+    const char *key = field_text(timeout, "key");
+    if (path_matches(key, "producers|consumers.**"))
+        key += path_owner_length(key);
     report_labelled(report, BLOCK_ANSWER, "note", "%c%s. '%s: %s' closes the gap.", g_ascii_toupper(*sentence),
-                    sentence + 1, g_strv_length(parts) == 2 ? parts[1] : field_text(timeout, "key"),
-                    field_text(timeout, "tried"));
+                    sentence + 1, key, field_text(timeout, "tried"));
 }
 
 struct compared_entries compared_entries_read(const GPtrArray *entries)
 {
-    g_autoptr(GPtrArray) paths = entries_parameters(entries);
+    GPtrArray *paths = entries_parameters(entries);
     GPtrArray *keys = g_ptr_array_new_with_free_func(g_free);
     g_ptr_array_insert(paths, 0, NULL);
     for (guint axis = 0; axis < paths->len; axis++)
@@ -648,12 +651,13 @@ struct compared_entries compared_entries_read(const GPtrArray *entries)
     struct unit_scale period = scores_share_period(grid.cards, grid.count);
     GArray *claims = claims_find(&grid);
     claims_put_worst_first(claims, &grid);
-    return (struct compared_entries){entries, keys, grid, claims, period};
+    return (struct compared_entries){entries, keys, paths, grid, claims, period};
 }
 
 void compared_entries_clear(struct compared_entries *compared)
 {
     g_ptr_array_unref(compared->keys);
+    g_ptr_array_unref(compared->paths);
     g_array_unref(compared->claims);
     grid_clear(&compared->grid);
 }

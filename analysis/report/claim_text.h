@@ -8,6 +8,7 @@
 struct compared_entries {
     const GPtrArray *entries; /* struct json_object */
     GPtrArray *keys;          /* char*: the name of each axis, and NULL for the variant */
+    GPtrArray *paths;         /* char*: the same as paths of keys */
     struct grid grid;
     GArray *claims;
     struct unit_scale period; /* of the rates */

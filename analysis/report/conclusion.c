@@ -10,6 +10,7 @@
 #include "analysis/report/majority_note.h"
 #include "analysis/report/overload_words.h"
 #include "analysis/report/reasons.h"
+#include "sim/scenario/path_patterns.h"
 
 enum { LISTED_MAX = 3, REASONS_MAX = 2 };
 
@@ -180,7 +181,7 @@ static void summary_claims_add(struct report *report, struct compared_entries *c
     g_autofree char *suspicions = suspicions_sentence(compared);
     GArray *claims = compared->claims;
     guint room = SENTENCES_MAX;
-    if (compared->grid.axes == 2 && strstr(compared->keys->pdata[1], "detector") != NULL)
+    if (compared->grid.axes == 2 && path_list_matches(compared->paths->pdata[1], DETECTOR_KEYS))
         g_array_sort(claims, leading_first);
     if (suspicions != NULL && claims->len > 0) {
         guint leading = claims->len > 1 && claim_leads(&g_array_index(claims, struct claim, 1)) ? 2 : 1;

@@ -5,6 +5,7 @@
 #include "analysis/report/claim_text.h"
 #include "analysis/report/scale_note.h"
 #include "analysis/report/scorecard_table.h"
+#include "sim/scenario/path_patterns.h"
 
 enum { POINT_COLUMNS_MAX = 4, POINT_LINES_MAX = 16, OVERVIEW_LINES_MAX = 8, POINT_MEASURES_MAX = 2 };
 
@@ -202,7 +203,7 @@ static bool varies_dispatch(const GPtrArray *axes)
 {
     bool varies = false;
     for (guint i = 0; i < axes->len; i++)
-        varies |= axes->pdata[i] != NULL && g_str_has_suffix(axes->pdata[i], ".dispatch");
+        varies |= axes->pdata[i] != NULL && path_list_matches(axes->pdata[i], "queues.*.dispatch");
     return varies;
 }
 

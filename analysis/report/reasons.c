@@ -9,6 +9,7 @@
 #include "analysis/result/scorecard.h"
 #include "analysis/text/loss_gaps.h"
 #include "analysis/text/measure_names.h"
+#include "analysis/text/measure_traits.h"
 
 /* ---- the verdict ---- */
 
@@ -39,10 +40,10 @@ static char *short_value_words(struct json_object *entry, struct json_object *ex
 /* The text of an expectation is its measure, as the user named it, and then its condition. */
 static void failed_append(GString *text, struct json_object *entry, struct json_object *expectation)
 {
-    const char *written = field_text(expectation, "text"), *condition = written + strcspn(written, " :");
+    const char *written = field_text(expectation, "text"), *condition = written + written_measure_length(written);
     g_autofree char *got = short_value_words(entry, expectation);
     g_string_append_printf(text, "%.*s: %s", (int)(condition - written), written, got);
-    if (strstr(field_text(expectation, "measure"), "messages.") != NULL && got[strspn(got, G_CSET_DIGITS)] == '\0')
+    if (measure_is(field_text(expectation, "measure"), "messages.**") && got[strspn(got, G_CSET_DIGITS)] == '\0')
         g_string_append_printf(text, " message%s", plural_ending(field_number(expectation, "actual")));
     seed_append(text, entry, expectation);
     const char *wanted = condition + strspn(condition, " :=");
@@ -107,16 +108,16 @@ static void other_expectations_append(GString *text, struct json_object *entry)
 
 /* A narrow measure states its scope if the wider one would not have passed. */
 static const struct scope {
-    const char *measures, *wider, *words; /* the first is a regular expression */
+    const char *measures, *wider, *words; /* the first has patterns for path_matches() */
 } scopes[] = {
     {"messages.lost_total", "scorecard.lost.value", "apart from losses that another expectation permits"},
-    {"messages.lost$", "scorecard.lost.value", "only between confirm and delivery; 'lost' counts all losses"},
+    {"messages.lost", "scorecard.lost.value", "only between confirm and delivery; 'lost' counts all losses"},
     {"messages.expired", "messages.removed.ttl", "only for good; 'messages.removed.ttl' counts each expiry"},
-    {"messages.reordered$", "messages.reordered_completion", "only at delivery; see 'messages.reordered_completion'"},
-    {"outage.delivery.(longest$|total)", "outage.processing",
+    {"messages.reordered", "messages.reordered_completion", "only at delivery; see 'messages.reordered_completion'"},
+    {"outage.delivery.longest|total", "outage.processing",
      "only until a first delivery; 'max-outage' counts each wait"},
-    {"availability.publish.(requests|time|windowed)", "availability.publish.uptime", WINDOWED_SHARE},
-    {"availability.delivery.(requests|time|windowed)", "availability.delivery.uptime", WINDOWED_SHARE},
+    {"availability.publish.requests|time|windowed.**", "availability.publish.uptime", WINDOWED_SHARE},
+    {"availability.delivery.requests|time|windowed.**", "availability.delivery.uptime", WINDOWED_SHARE},
     {"availability.publish.max_outage", "outage.publish.longest", WINDOWED_OUTAGE},
     {"availability.delivery.max_outage", "outage.processing", WINDOWED_OUTAGE},
 };
@@ -131,9 +132,9 @@ static void passes_append(GString *text, struct json_object *entry)
         double limit = field_number(item, "limit"), actual = field_number(item, "actual");
         for (const struct scope *scope = scopes; scope < scopes + G_N_ELEMENTS(scopes); scope++) {
             double wider = field_number(entry, scope->wider);
-            bool fails = g_str_has_suffix(scope->wider, "uptime") ? actual >= limit && wider < limit
+            bool fails = measure_has(scope->wider, TRAIT_SUCCESS) ? actual >= limit && wider < limit
                                                                   : actual <= limit && wider > limit;
-            if (fails && g_regex_match_simple(scope->measures, field_text(item, "measure"), G_REGEX_ANCHORED, 0))
+            if (fails && path_matches(field_text(item, "measure"), scope->measures))
                 g_string_append_printf(text, " (%s)", scope->words);
         }
     }

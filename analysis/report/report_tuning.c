@@ -11,6 +11,7 @@
 #include "analysis/report/report_survey.h"
 #include "analysis/report/scorecard_table.h"
 #include "analysis/report/sections.h"
+#include "analysis/text/measure_traits.h"
 
 enum { SHORT_TABLE_ROWS = 16, SHOWN_OF_EACH_OUTCOME = 4 /* in a longer table */ };
 
@@ -107,7 +108,7 @@ static void one_side_say(const struct subject *subject, const char *path)
                                              {SCORE_PUBLISH_AVAILABILITY, SCORE_DELIVERY_AVAILABILITY}};
     for (size_t i = 0; i < G_N_ELEMENTS(sides); i++) {
         const char *publishing = score_rows[sides[i][0]].path, *delivery = score_rows[sides[i][1]].path;
-        if (g_str_has_suffix(path, publishing))
+        if (measure_is(path, publishing))
             SAY(subject, "The goal covers only publishing. For delivery, use --%s %.*s%s.",
                 field_text(subject->result, "tune.goal"), (int)(strlen(path) - strlen(publishing)), path, delivery);
     }

@@ -8,6 +8,7 @@
 #include "analysis/report/censored_note.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
+#include "analysis/text/measure_traits.h"
 
 static char *mean_words(struct json_object *result, const char *path)
 {
@@ -166,7 +167,7 @@ static void messages_add(const struct subject *subject)
         cell_add(table, is_part_of_loss ? "lost before delivery" : names->pdata[i]);
         cell_take(table, mean_words(subject->result, path));
         cell_take(table, measure_definition(path));
-        row_mark(table, g_str_has_prefix(path, "messages.lost") && over.hits > 0);
+        row_mark(table, measure_is(path, "messages.lost|lost_total|lost_by_rule") && over.hits > 0);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "analysis/report/scorecard_table.h"
+#include "sim/scenario/path_patterns.h"
 
 static void text_add_once(GPtrArray *texts, char *text)
 {
@@ -26,7 +27,7 @@ static void scale_collect(struct json_object *scale, GPtrArray *factors, GPtrArr
 /* The list can be cut short, and the load says more than the slower nodes. The sort is stable. */
 static gint nodes_last(gconstpointer a, gconstpointer b)
 {
-    return g_str_has_prefix(*(char *const *)a, "cluster.") - g_str_has_prefix(*(char *const *)b, "cluster.");
+    return path_matches(*(char *const *)a, "cluster.**") - path_matches(*(char *const *)b, "cluster.**");
 }
 
 /* A comparison or a sweep lists each change once. */

@@ -6,6 +6,7 @@
 #include "analysis/report/reasons.h"
 #include "analysis/report/report.h"
 #include "analysis/report/scorecard_table.h"
+#include "sim/scenario/path_patterns.h"
 
 /* Events that bear on a topic. A sentence states only that they occurred. */
 static const struct circumstance {
@@ -172,10 +173,11 @@ char *summary_timeout_words(struct json_object *result, enum topic_id id)
     if (timeout == NULL || !(id == PUBLISHING || (id == DELIVERY && of_delivery)))
         return NULL;
     /* The proof shortens the key in all groups of clients, and stores the path of the first one. */
-    g_auto(GStrv) parts =
-        g_regex_split_simple("^(producers|consumers)\\.(?:\"[^\"]*\"|[^.]*)\\.", field_text(timeout, "key"), 0, 0);
-    g_autofree char *key = g_strv_length(parts) == 3 ? g_strdup_printf("'%s' on the %s", parts[2], parts[1])
-                                                     : g_strdup_printf("'%s'", field_text(timeout, "key"));
+    const char *path = field_text(timeout, "key");
+    g_autofree char *key =
+        path_matches(path, "producers|consumers.*.*.**")
+            ? g_strdup_printf("'%s' on the %.*s", path + path_owner_length(path), (int)strcspn(path, "."), path)
+            : g_strdup_printf("'%s'", path);
     g_autofree char *change = field_is(timeout, "value", "never")
                                   ? g_strconcat("setting ", key, NULL)
                                   : g_strdup_printf("lowering %s (%s)", key, field_text(timeout, "value"));

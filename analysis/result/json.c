@@ -6,6 +6,7 @@
 #include "analysis/result/result.h"
 #include "analysis/text/digits.h"
 #include "models/base/check.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/version.h"
 
 /* Makes the text longer, and returns the new part. Most calls need no call into glib. */
@@ -232,7 +233,7 @@ static GPtrArray *failover_lists(const struct measures *measures)
     GPtrArray *lists = g_ptr_array_new();
     for (guint i = 0; i < measures->lists->len; i++) {
         struct measure_entries *entries = &g_array_index(measures->lists, struct measure_entries, i);
-        if (g_str_has_prefix(entries->path, "failover."))
+        if (path_matches(entries->path, "failover.*"))
             g_ptr_array_add(lists, entries);
     }
     return lists;

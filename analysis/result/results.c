@@ -12,6 +12,7 @@
 #include "analysis/text/measure_names.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/path_patterns.h"
 
 static void variant_free(gpointer data)
 {
@@ -80,7 +81,7 @@ static int lower_seed_first(const void *a, const void *b)
 /* A spreadsheet may have saved the rows in another order. */
 static void bounds_sort(gpointer path, gpointer list, G_GNUC_UNUSED gpointer unused)
 {
-    if (g_str_has_prefix(path, "bounded."))
+    if (path_matches(path, "bounded.**"))
         g_array_sort(list, lower_seed_first);
 }
 

@@ -2,6 +2,8 @@
  * names into lists such as "a, b and c". */
 #include "analysis/text/measure_names.h"
 
+#include "sim/scenario/path_patterns.h"
+
 static const struct {
     const char *path, *name, *definition; /* NULL: that of the table of measures */
 } known[] = {
@@ -107,15 +109,15 @@ char *measure_name(const char *path)
 
 char *measure_definition(const char *path)
 {
-    static const char *const latencies[][2] = {{"latency.confirm.", "its confirm"},
-                                               {"latency.delivery.", "its first delivery"},
-                                               {"latency.completion.", "the end of its processing"}};
+    static const char *const latencies[][2] = {{"latency.confirm.*", "its confirm"},
+                                               {"latency.delivery.*", "its first delivery"},
+                                               {"latency.completion.*", "the end of its processing"}};
     const struct measure_row *row = row_at(path);
     for (size_t i = 0; i < G_N_ELEMENTS(known); i++)
         if (known[i].definition != NULL && g_str_equal(known[i].path, path))
             return g_strdup(known[i].definition);
     for (size_t i = 0; i < G_N_ELEMENTS(latencies); i++)
-        if (g_str_has_prefix(path, latencies[i][0]) && measure_unit_at(path) == MEASURE_SECONDS)
+        if (path_matches(path, latencies[i][0]) && measure_unit_at(path) == MEASURE_SECONDS)
             return g_strconcat("time from the moment at which a message was due until ", latencies[i][1], NULL);
     return g_strdup(row != NULL ? row->line : "a measure that this release does not know");
 }

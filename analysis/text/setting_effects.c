@@ -5,6 +5,7 @@
 #include <glib.h>
 #include <math.h>
 
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/value.h"
 
 enum {
@@ -161,9 +162,10 @@ const char *setting_effect(const char *path, const char *value, const char *bett
     bool off = g_str_equal(value, "0") || g_str_equal(better, "0"); /* can mean "no limit" */
     double more = off ? NAN : setting_excess(value, better);
     seen |= (more > 0 ? MORE : 0U) | (more < 0 ? LESS : 0U);
+    g_autofree char *unnamed = path_without_name(path);
     for (size_t i = 0; i < G_N_ELEMENTS(effects); i++)
         if (((uint64_t)effects[i].rows >> row & 1) != 0 && (effects[i].needs & ~seen) == 0 &&
-            g_pattern_match_simple(effects[i].path, path) && g_pattern_match_simple(effects[i].value, value))
+            g_pattern_match_simple(effects[i].path, unnamed) && g_pattern_match_simple(effects[i].value, value))
             return effects[i].words;
     return NULL;
 }

@@ -5,6 +5,7 @@
 
 #include "sim/scenario/fault_templates.h"
 #include "sim/scenario/formats.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/resets.h"
 #include "sim/scenario/stored_tree.h"
 
@@ -122,7 +123,7 @@ static void fault_keys_remove(struct tree_node *map)
 {
     for (guint i = tree_count(map); i-- > 0;) {
         g_autofree char *key = g_strdup(tree_name_at(map, i));
-        if (g_str_equal(key, "faults") || g_str_has_prefix(key, "faults."))
+        if (path_matches(key, "faults.**"))
             tree_remove(map, key);
     }
 }

@@ -8,6 +8,7 @@
 
 #include "sim/scenario/keys.h"
 #include "sim/scenario/formats.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/term_suggestions.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/problem.h"
@@ -36,6 +37,11 @@ enum measure_list measure_list(const struct measure_row *row)
 {
     const char *mark = strstr(row->pattern, "[]");
     return !mark ? MEASURE_ONE : mark[2] == '\0' ? MEASURE_ENTRIES : MEASURE_EACH;
+}
+
+bool measure_is_on_time(const char *path)
+{
+    return strcmp(path + path_owner_length(path), ON_TIME_PATH) == 0;
 }
 
 /* The number of parts before the measure of a queue that the whole run has, too: 2 in queues.orders.messages.lost. */
@@ -258,11 +264,14 @@ char *measure_find(const char *written, const struct measure_row **ret_row, char
 char *measure_find_as(const char *written, bool windowed, const struct measure_row **ret_row, char **ret_problem)
 {
     g_autofree char *path = spell_out(written, windowed);
-    if (strstr(path, "[]")) {
-        g_auto(GStrv) around = g_strsplit(path, "[]", -1);
-        g_autofree char *plain = g_strjoinv("", around), *shown = problem_shown(plain);
+    const char *own = path + path_owner_length(path);
+    if (strstr(own, "[]")) {
+        g_auto(GStrv) around = g_strsplit(own, "[]", -1);
+        g_autofree char *joined = g_strjoinv("", around);
+        g_autofree char *plain = g_strdup_printf("%.*s%s", (int)(own - path), path, joined);
+        g_autofree char *shown = problem_shown(plain);
         *ret_problem =
-            g_str_has_suffix(path, "[]")
+            g_str_has_suffix(own, "[]")
                 ? g_strdup_printf("remove '[]', and write 'count %s'", shown)
                 : g_strdup_printf("remove '[]', and write 'all %s', 'any %s' or 'count %s'", shown, shown, shown);
         return NULL;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "models/base/units.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/tree.h"
 #include "sim/scenario/value.h"
@@ -147,7 +148,7 @@ static char *value_translate(const struct setting *setting, const char *value)
 bool profile_setting_find(const struct scenario *scenario, const char *path, const char *value,
                           struct real_setting *ret_setting)
 {
-    g_autofree char *dashed = g_strdelimit(g_strdup(path), "_", '-');
+    g_autofree char *dashed = g_strdelimit(path_without_name(path), "_", '-');
     for (size_t i = 0; scenario->profile && i < G_N_ELEMENTS(settings); i++) {
         const struct setting *setting = &settings[i];
         if (!g_pattern_match_simple(setting->profiles, scenario->profile->name) ||
@@ -162,7 +163,7 @@ bool profile_setting_find(const struct scenario *scenario, const char *path, con
 
 bool setting_has_flag(const char *path, enum setting_flag flag)
 {
-    g_autofree char *dashed = g_strdelimit(g_strdup(path), "_", '-');
+    g_autofree char *dashed = g_strdelimit(path_without_name(path), "_", '-');
     for (size_t i = 0; i < G_N_ELEMENTS(settings); i++)
         if ((settings[i].flags & flag) != 0 && g_pattern_match_simple(settings[i].path, dashed))
             return true;
@@ -264,7 +265,7 @@ static char *kafka_timeout_text(const struct scenario *scenario, const char *pat
             if (g_str_equal(g_strdelimit(own, "_", '-'), path))
                 return producer_text(scenario, i, which, value, ret_refused);
         }
-    bool of_poll = g_str_has_suffix(path, ".poll-timeout") || g_str_has_suffix(path, ".session-timeout");
+    bool of_poll = path_matches(path, "consumers.*.poll-timeout|session-timeout");
     for (uint32_t i = 0; of_poll && i < scenario->consumer_count; i++) {
         g_autofree char *own = g_strdup_printf("consumers.%s.", scenario->consumers[i].name);
         if (g_str_has_prefix(path, g_strdelimit(own, "_", '-')) && uses_librdkafka(scenario, "consumers", i)) {

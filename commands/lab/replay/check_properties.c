@@ -6,14 +6,12 @@
 #include "analysis/measures/expect.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/expect_value.h"
+#include "analysis/text/measure_traits.h"
 
 static bool expectation_forbids_loss(const struct scenario_expectation *expectation)
 {
-    return (g_str_has_suffix(expectation->path, "messages.lost") ||
-            g_str_has_suffix(expectation->path, "messages.lost_total") ||
-            g_str_has_suffix(expectation->path, "messages.missing")) &&
-           expectation->over != EXPECT_MEAN && expectation_accepts(expectation, 0) &&
-           !expectation_accepts(expectation, 1);
+    return measure_is(expectation->path, "messages.lost|lost_total|missing") && expectation->over != EXPECT_MEAN &&
+           expectation_accepts(expectation, 0) && !expectation_accepts(expectation, 1);
 }
 
 static bool forbids_any_loss(const struct scenario *scenario, const struct scenario_expectation *expectation)
@@ -22,7 +20,7 @@ static bool forbids_any_loss(const struct scenario *scenario, const struct scena
     for (size_t i = 0; of_harm && i < HARM_KINDS; i++)
         of_harm = harm_kinds[i].severity != SEVERITY_LOST || harm_permitted(expectation, &harm_kinds[i]) == 0;
     return of_harm || (expectation_forbids_loss(expectation) &&
-                       (scenario->queue_count == 1 || g_str_has_prefix(expectation->path, "messages.")));
+                       (scenario->queue_count == 1 || path_owner_length(expectation->path) == 0));
 }
 
 /* Whether one message with this fate fails an expectation, in whichever queue the fate is watched. */

@@ -3,6 +3,7 @@
 #include "analysis/result/json.h"
 #include "commands/lab/run/internal.h"
 #include "sim/scenario/keys.h"
+#include "sim/scenario/path_patterns.h"
 
 /* Why a point did not hold, and the seed that shows it. */
 static char *reason_text(const struct experiment *experiment, const char *vacuous, guint64 *ret_seed)
@@ -101,7 +102,7 @@ static void json_point(struct json *json, const struct sweep *sweep, guint index
         struct interval interval = estimate_interval(experiment, *path);
         estimate_json(json, *path, &interval);
     }
-    bool varies_detector = point->varied_count == 1 && strstr(point->varied[0].path, "detector.") != NULL;
+    bool varies_detector = point->varied_count == 1 && path_list_matches(point->varied[0].path, DETECTOR_KEYS);
     if (varies_detector && !g_strv_contains((const char *const *)sweep->paths, "detector.mistakes")) {
         struct interval interval = estimate_interval(experiment, "detector.mistakes");
         estimate_json(json, "detector.mistakes", &interval);
@@ -114,7 +115,7 @@ static bool varies_faults(const struct scenario *point)
 {
     bool varies = false;
     for (uint32_t i = 0; i < point->varied_count; i++)
-        varies |= g_str_has_prefix(point->varied[i].path, "faults") || strstr(point->varied[i].path, "+faults") != NULL;
+        varies |= path_list_matches(point->varied[i].path, "faults.**");
     return varies;
 }
 

@@ -3,6 +3,7 @@
 
 #include "analysis/measures/expect_harm.h"
 #include "analysis/result/json.h"
+#include "analysis/text/measure_traits.h"
 #include "commands/study/experiment/experiment.h"
 
 /* Whether deliveries went on all the time. In a log, one partition can stand still meanwhile. */
@@ -65,7 +66,7 @@ static double removals_before_delivery(const void *source, const char *path)
     double sum = 0;
     for (guint i = 0; i < experiment->results->len; i++)
         sum += fmax(0, result_value(experiment->results->pdata[i], path));
-    return g_str_has_suffix(path, ".rejected") || g_str_has_suffix(path, ".exhausted") ? 0 : sum;
+    return measure_is(path, "messages.removed.rejected messages.exhausted") ? 0 : sum;
 }
 
 void harm_json(struct json *json, const struct experiment *experiment)

@@ -7,6 +7,7 @@
 #include "analysis/text/score_rows.h"
 #include "commands/study/explain/explain.h"
 #include "sim/run/limits.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/settings.h"
 
 enum {
@@ -68,9 +69,9 @@ static char **lifting_sets(struct trials *trials, const struct limit_row *row)
             g_ptr_array_add(sets, g_strconcat(one->path, "=", row->lifted, NULL));
     }
     guint64 room = OPERATIONS_OF_NODE_MAX / scenario_queue_total(trials->scenario); /* the queues share it */
-    if (g_str_has_suffix(row->name, ".operations") && room < g_ascii_strtoull(row->lifted, NULL, 10))
+    if (g_str_equal(row->name, "cluster.sizes.operations") && room < g_ascii_strtoull(row->lifted, NULL, 10))
         g_ptr_array_add(sets, g_strdup_printf("%s=%" G_GUINT64_FORMAT, row->name, room));
-    else if (g_str_has_prefix(row->name, "cluster."))
+    else if (path_matches(row->name, "cluster.**"))
         g_ptr_array_add(sets, g_strconcat(row->name, "=", row->lifted, NULL));
     g_ptr_array_add(sets, NULL);
     return (char **)g_ptr_array_free(sets, FALSE);

@@ -17,6 +17,7 @@
 #include "commands/study/explain/outage_reasons.h"
 #include "commands/study/explain/stages_json.h"
 #include "sim/scenario/keys.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/scale.h"
 #include "sim/scenario/tree.h"
@@ -149,7 +150,7 @@ static bool detector_is_tuned(const struct tree_node *node, enum key_place place
 static bool tunes_detector(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->varied_count; i++) /* a point of a sweep has no tree */
-        if (g_pattern_match_simple("*cluster.*detector*", scenario->varied[i].path))
+        if (path_list_matches(scenario->varied[i].path, DETECTOR_KEYS))
             return true;
     const struct tree_node *cluster = tree_get(scenario->tree, "cluster");
     return detector_is_tuned(tree_get(cluster, "detector"), IN_DETECTOR) ||

@@ -10,6 +10,7 @@
 #include "analysis/measures/comparison.h"
 #include "analysis/result/json.h"
 #include "analysis/result/scorecard.h"
+#include "sim/scenario/path_patterns.h"
 
 static const char *const usual_paths[] = {"messages.lost",
                                           "messages.missing",
@@ -142,7 +143,7 @@ static void part_json(struct json *json, const struct experiment *experiment, co
     json_string(json, "name", name);
     for (size_t i = 0; i < G_N_ELEMENTS(breakdown_columns); i++)
         if (!(is_stage &&
-              g_regex_match_simple("\\.(failed|on_time)$|^length_max$", breakdown_columns[i].path, G_REGEX_RAW, 0)))
+              path_matches(breakdown_columns[i].path, "messages.failed jobs.on_time length_max")))
             column_json(json, experiment, subject, &breakdown_columns[i]);
     for (size_t i = 0; is_stage && i < G_N_ELEMENTS(stage_columns); i++)
         if (stage_columns[i].key != NULL)
@@ -194,11 +195,12 @@ static void breakdown_json(struct json *json, const struct experiment *experimen
     json_open(json, "breakdown", '{');
     size_t kinds = experiment->scenario->has_job_settings ? G_N_ELEMENTS(breakdown_kinds) : BREAKDOWN_WORKERS;
     for (size_t kind = 0; kind < kinds; kind++) {
-        const char *key = breakdown_kinds[kind].source, *marker = breakdown_kinds[kind].marker;
+        const char *marker = breakdown_kinds[kind].marker;
+        g_autofree char *pattern = g_strconcat(breakdown_kinds[kind].source, ".*.", marker, NULL);
         json_open(json, breakdown_kinds[kind].key, '[');
         for (guint i = 0; i < count && (kind != BREAKDOWN_STAGES || experiment->scenario->has_pipelines); i++) {
             struct measure measure = measures_at(measures_of(experiment, 0), i);
-            if (!(measure.value >= 0 && g_str_has_prefix(measure.path, key) && g_str_has_suffix(measure.path, marker)))
+            if (!(measure.value >= 0 && *measure.path == *pattern && path_matches(measure.path, pattern)))
                 continue;
             g_autofree char *subject = g_strndup(measure.path, strlen(measure.path) - strlen(marker) - 1);
             part_json(json, experiment, subject, kind == BREAKDOWN_STAGES);

@@ -3,6 +3,7 @@
 #include "commands/study/runs/runs.h"
 
 #include "analysis/measures/expect_value.h"
+#include "analysis/text/measure_traits.h"
 #include "models/base/units.h"
 
 /* A path quotes a name with unusual characters. */
@@ -71,9 +72,11 @@ static const struct witness *open_witness(const struct measures *measures, const
 {
     static const char *const fates[] = {
         "unanswered", "lost", "kept", "undelivered", "in_progress", "unfinished", "lost_after_delivery"};
-    const char *name = g_strrstr(path, "latency.");
-    bool confirm = name != NULL && g_str_has_prefix(name, "latency.confirm");
-    size_t end = name == NULL ? 0 : confirm ? 1 : g_str_has_prefix(name, "latency.delivery") ? 4 : G_N_ELEMENTS(fates);
+    if (!measure_is(path, "latency.**"))
+        return NULL;
+    const char *name = measure_own_name(path);
+    bool confirm = measure_has(path, TRAIT_PUBLISHING);
+    size_t end = confirm ? 1 : measure_is(path, "latency.delivery.**") ? 4 : G_N_ELEMENTS(fates);
     const struct witness *oldest = NULL;
     for (size_t i = confirm ? 0 : 1; i < end; i++) {
         g_autofree char *fate = g_strdup_printf("%.*smessages.%s", (int)(name - path), path, fates[i]);

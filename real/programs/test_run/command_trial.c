@@ -9,6 +9,7 @@
 #include "real/programs/test_run/test_run.h"
 #include "real/programs/verdict/verdict.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define EVENT_BYTES_MAX (32U << 20) /* more than the tracer's excerpts */
@@ -93,7 +94,7 @@ static void expectation_take(GArray *problems, const struct program_verdict *ver
 {
     const char *path = result->expectation->path;
     const struct judgement *remark =
-        g_str_has_prefix(path, "program.") ? judgements_find(verdict->remarks, path + strlen("program.")) : NULL;
+        path_matches(path, "program.**") ? judgements_find(verdict->remarks, path + strlen("program.")) : NULL;
     g_autofree char *text =
         g_strdup_printf("the expectation '%s' failed with %s", result->expectation->text, result->actual);
     if (remark != NULL)
