@@ -6,6 +6,7 @@
 #include "analysis/report/claim_text.h"
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
+#include "sim/scenario/path_patterns.h"
 
 enum { VALUES_NAMED_MAX = 8, SPAN_MIN = 4 };
 
@@ -134,7 +135,7 @@ char *entries_words(const GPtrArray *all, const GPtrArray *some, const char *con
         g_autoptr(GPtrArray) every = entries_values(all, parameter), own = entries_values(some, parameter);
         if (own->len == every->len && some->len < all->len)
             continue;
-        g_autofree char *name = strchr(parameter, '+') ? setting_name(NULL, all->pdata[0], parameter) : NULL;
+        g_autofree char *name = path_is_list(parameter) ? setting_name(NULL, all->pdata[0], parameter) : NULL;
         bool of_faults = g_str_equal(parameter, "faults"); /* its values are the names of fault sets */
         if (of_faults && text->len > 0 && own->len == 1 && g_str_equal(own->pdata[0], "none")) {
             g_string_append(text, " without faults");

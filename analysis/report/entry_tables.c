@@ -157,7 +157,7 @@ static void lines_add(struct report *report, const GPtrArray *points, const GPtr
     for (guint i = 0; i < axes->len; i++) {
         const char *path = axes->pdata[i] != NULL ? axes->pdata[i] : "variant";
         g_autofree char *name = setting_name(NULL, points->pdata[0], path);
-        column_add(table, 'k', strchr(path, '+') != NULL ? name : path); /* joined paths are too wide */
+        column_add(table, 'k', path_is_list(path) ? name : path); /* joined paths are too wide */
     }
     if (verdicts)
         column_add(table, 'k', "verdict");

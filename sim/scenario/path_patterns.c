@@ -103,6 +103,12 @@ bool path_matches(const char *path, const char *patterns)
     return true;
 }
 
+bool path_is_list(const char *text)
+{
+    g_autoptr(GArray) paths = path_list_split(text);
+    return paths->len > 1;
+}
+
 bool path_list_matches(const char *list, const char *patterns)
 {
     g_autoptr(GArray) paths = path_list_split(list);

@@ -17,7 +17,9 @@ char *path_without_name(const char *path);
  * part. A last part ** stands for any further parts, or none. Only * and ** match an owner's name. As in all paths,
  * `-` equals `_`. */
 bool path_matches(const char *path, const char *patterns);
-/* Whether any path of a list such as "a.b+c.d" matches. */
+/* Whether the text joins several paths, as "a.b+c.d" does. */
+bool path_is_list(const char *text);
+/* Whether any path of such a list matches. */
 bool path_list_matches(const char *list, const char *patterns);
 
 #define DETECTOR_KEYS "cluster.detector|client-detector.**"
