@@ -124,7 +124,8 @@ char *figure_phrase(const struct drawing *drawing, const char *phrase)
 
 /* ---- words for paths ---- */
 
-/* The first rule that matches rewrites a path, in which NAME stands for a name. The dots, dashes and underscores that remain become spaces. */
+/* The first rule that matches rewrites a path, in which NAME stands for a name. The dots, dashes and underscores
+ * that remain become spaces. */
 struct wording {
     const char *pattern, *words;
 };

@@ -56,32 +56,31 @@ static bool letters_equal(char a, char b)
     return a == b || (a == '-' && b == '_') || (a == '_' && b == '-');
 }
 
-/* Whether the text from `part` to `end` is one of the alternatives at the start of `words`. */
-static bool part_is_among(const char *part, const char *end, const char *words)
+/* The end of the part if it is one of the alternatives at the start of `words`, and otherwise NULL. */
+static const char *part_among(const char *part, const char *words)
 {
     for (;;) {
         const char *at = part;
-        for (; at < end && !ends_part(*words) && letters_equal(*at, *words); at++)
+        for (; *at != '.' && !ends_pattern(*at) && letters_equal(*at, *words); at++)
             words++;
-        if (at == end && (*words == '|' || ends_part(*words)))
-            return true;
-        while (*words != '|' && !ends_part(*words))
-            words++;
+        if ((*at == '.' || *at == '\0') && (*words == '|' || ends_part(*words)))
+            return at;
+        words += strcspn(words, "|. ");
         if (*words++ != '|')
-            return false;
+            return NULL;
     }
 }
 
-static bool pattern_matches(const char *path, const char *name, const char *pattern)
+static bool pattern_matches(const char *path, const char *pattern)
 {
-    for (const char *part = path;;) {
+    const char *part = path;
+    for (unsigned position = 0;; position++) {
         if (pattern[0] == '*' && pattern[1] == '*')
             return true;
-        const char *end = part_end(part);
-        if (*pattern != '*' && (part == name || !part_is_among(part, end, pattern)))
+        const char *end = *pattern == '*' ? part_end(part) : part_among(part, pattern);
+        if (end == NULL || (position == 1 && *pattern != '*' && owner_name(path) != NULL))
             return false;
-        while (!ends_part(*pattern))
-            pattern++;
+        pattern += strcspn(pattern, ". ");
         if (ends_pattern(*pattern))
             return *end == '\0';
         pattern++;
@@ -93,8 +92,7 @@ static bool pattern_matches(const char *path, const char *name, const char *patt
 
 bool path_matches(const char *path, const char *patterns)
 {
-    const char *name = owner_name(path);
-    while (!pattern_matches(path, name, patterns)) {
+    while (!pattern_matches(path, patterns)) {
         const char *space = strchr(patterns, ' ');
         if (space == NULL)
             return false;
