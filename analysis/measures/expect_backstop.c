@@ -10,6 +10,7 @@
 #include "analysis/measures/missed_downtime.h"
 #include "analysis/measures/overload.h"
 #include "analysis/measures/unserved_jobs.h"
+#include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
 
 #define WHOLE_RUN UINT32_MAX
@@ -67,15 +68,16 @@ static bool tests(const struct question *question, const struct scenario_expecta
 
 /* ---- overload ---- */
 
-/* Whether a healthy system can meet the expectation, and an ever longer backlog breaks it. */
+/* Whether the expectation limits a time or an availability. That includes publishing, because a real broker blocks its
+ * producers once a backlog has filled its memory or disk. */
 static bool needs_capacity(const struct scenario_expectation *expectation, const struct measures *run)
 {
     if (expectation->list == EXPECT_HARM)
         return isfinite(harm_permitted(expectation, harm_kind_named("delivery_outage")));
     bool is_share = measures_get(run, expectation->path).unit == MEASURE_SHARE;
-    bool is_lower_limit = expectation->condition == CONDITION_AT_LEAST || expectation->condition == CONDITION_MORE;
-    bool permits_harm = is_share ? is_lower_limit && expectation->low <= 0 : expectation_accepts(expectation, INFINITY);
-    return expectation_needs_capacity(expectation) && !permits_harm;
+    trait_set of_service = TRAIT_NEEDS_CAPACITY | TRAIT_LATENCY | TRAIT_OUTAGE | TRAIT_AVAILABILITY;
+    return (measure_traits(expectation->path) & of_service) != 0 &&
+           !expectation_accepts(expectation, is_share ? 0 : INFINITY);
 }
 
 /* Whether the jobs that the expectation is about can wait in this queue. */

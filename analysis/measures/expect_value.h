@@ -24,8 +24,6 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
 /* The row of the scorecard that a short name with this narrow path means where one measure is needed: that of
  * publishing, if it has two. The caller frees the path. */
 char *plain_row_path(const char *narrow);
-/* Whether the expectation is about a time or an availability that depends on the workers. */
-bool expectation_needs_capacity(const struct scenario_expectation *expectation);
 /* Whether an expectation about this queue, or about the whole run, permits some jobs to end this way. */
 bool expectations_permit(const struct scenario *scenario, uint32_t queue, enum job_fate fate);
 /* The measure that also counts failing work, if that makes a difference. Otherwise `narrow`. */

@@ -384,7 +384,7 @@ static double unexplained_share(const struct measured_run *run)
             unexplained_ns += periods_outside_ns(run->recorder->traffic[queue].work.list, periods_at(waits, i));
         }
     }
-    return ratio((double)unexplained_ns, (double)all_ns);
+    return all_ns > 0 ? (double)unexplained_ns / (double)all_ns : 0;
 }
 
 double measured_doubtful_share(const struct measured_run *run)

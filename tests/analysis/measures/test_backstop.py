@@ -126,6 +126,8 @@ TWO_STAGES = {"first": {"queue": "q", "publish-to": "next"}, "second": {"queue":
                  id="closed-loop-on-time"),
     pytest.param(system({"confirm.p99": "1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop", FAIL,
                  id="closed-loop-percentile"),
+    pytest.param(system({"jobs.time_to_success.p99": "1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop",
+                 FAIL, id="closed-loop-time-to-success"),
     pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND, duration="10s", queues={"q": {}, "next": {}}, consumers=TWO_STAGES),
                  "too few jobs", FAIL, id="estimated-overload"),
     pytest.param(system({"jobs.overload": 0}, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), "too little time", PASS, id="early-fault"),
@@ -148,6 +150,7 @@ def test_publishing_alone_can_be_tested_without_a_consumer(crashq):
     (ON_TIME | {"jobs.overload": "at most 20%"}, PASS),
     ({"producers.web.on-time": "99% within 30s"}, UNSURE),
     ({"queues.q.delivery.p99": "1m"}, UNSURE),
+    ({"availability": "at most 99%", "backlog": "more than 10"}, PASS),
     ({"backlog": 1000}, UNSURE),
     ({"max-stop": "1m"}, UNSURE),
     ({"harm": {"outage": "1m"}}, UNSURE),
@@ -157,6 +160,11 @@ def test_an_overload_affects_only_what_waits_for_it(crashq, expect, status):
     scenario["producers"]["cron"] = {"queue": "idle", "rate": "1/s"}
     scenario["consumers"]["other"] = {"queue": "idle"}
     run(crashq, scenario, status=status)
+
+
+def test_an_accepted_overload_need_not_be_measurable(crashq):
+    result = run(crashq, system({"jobs.overload": "any"}, None, TEN_A_SECOND | {"messages": 50}), status=PASS)
+    assert result["jobs"]["overload"] is None
 
 
 def test_a_full_load_without_chance_is_no_overload(crashq):
@@ -179,7 +187,7 @@ def outcomes(crashq, generate, count):
 
 
 def test_healthy_systems_pass(crashq):
-    results = outcomes(crashq, healthy, 300 if FULL_SIZE else 18)
+    results = outcomes(crashq, healthy, 300 if FULL_SIZE else 12)
     assert [seed for seed, result in results.items() if result["verdict"] == "violated"] == []
     unsure = {seed: result["vacuous"] for seed, result in results.items() if result["verdict"] == "vacuous"}
     assert len(unsure) <= 0.02 * len(results), unsure

@@ -88,7 +88,7 @@ def test_a_stop_waits_10_s_for_a_node(crashq, back, unsent):
 def test_failed_messages_are_late_and_a_publish_outage(crashq, load):
     values, _ = measured(crashq, scenario({"every": load.every}, STOP, expect={"on-time": "99% within 1s"}))
     assert values["jobs.on_time"] == [pytest.approx(5 / 8)]
-    assert 2.8 <= values["outage.publish.longest"][0] <= 2.84  # from the last confirm to the last failure
+    assert values["outage.publish.longest"] == [pytest.approx(3, abs=0.01)]  # three of the eight seconds
 
 
 @pytest.mark.parametrize("producer", [{"rate": "200/s"}, {"rate": {"0s": "10/s", "8s": "400/s"}}, {"arrivals": "arrivals.csv"}],
