@@ -8,6 +8,7 @@
 #include "sim/scenario/formats.h"
 #include "sim/scenario/key_advice.h"
 #include "sim/scenario/keys.h"
+#include "sim/scenario/line_edits.h"
 #include "sim/scenario/load_jobs.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/loss_chance.h"
@@ -296,6 +297,47 @@ static char *deadline_read(struct loading *loading, const char *path, char *cond
 
 /* ---- the conditions of an expectation ---- */
 
+/* No measure is negative, and no share is above 100 %. */
+static bool condition_accepts_all(const struct condition *condition, enum measure_unit unit)
+{
+    double top = unit == MEASURE_SHARE ? 1 : INFINITY;
+    switch ((enum scenario_condition)condition->kind) {
+    case CONDITION_AT_LEAST:
+        return condition->low == 0;
+    case CONDITION_AT_MOST:
+        return condition->low >= top;
+    case CONDITION_BETWEEN:
+        return condition->low == 0 && condition->high >= top;
+    case CONDITION_NEAR:
+        return condition->low <= condition->high && condition->low + condition->high >= top;
+    default:
+        return false;
+    }
+}
+
+/* `limit` is the condition without a deadline. `any` permits every value on purpose. A stored result must open, and
+ * so must the bare scenarios that commands derive from it. */
+static bool cannot_fail_report(struct loading *loading, const struct subject *subject, const struct tree_node *node,
+                               const char *limit, const struct condition *condition)
+{
+    bool is_stored = loading->bare || (loading->problems.stored && node->at.source == 0);
+    bool needs_entry = subject->list == EXPECT_ANY;
+    if (is_stored || needs_entry || g_str_equal(limit, "any") || !condition_accepts_all(condition, subject->unit))
+        return false;
+    g_autofree char *name = problem_shown(subject->name->text), *shown = problem_shown(limit);
+    bool is_bare = g_ascii_isdigit(*limit) && condition->kind != CONDITION_BETWEEN && condition->kind != CONDITION_NEAR;
+    g_autofree char *meant = is_bare ? g_strconcat("exactly ", limit, NULL) : g_strdup("any");
+    if (is_bare)
+        problem_add(&loading->problems, node->at,
+                    "'%s: %s' means %s%s, which cannot fail: write 'exactly %s' or a real limit", name, shown,
+                    condition_sign(limit, condition), shown, shown);
+    else
+        problem_add(&loading->problems, node->at,
+                    "'%s: %s' cannot fail: write a real limit, or 'any' to permit every value", name, shown);
+    problem_edit(&loading->problems, node->at, limit, meant);
+    return true;
+}
+
 static void condition_bind(struct loading *loading, const struct subject *subject, enum scenario_expect_over over,
                            const struct tree_node *node)
 {
@@ -318,7 +360,7 @@ static void condition_bind(struct loading *loading, const struct subject *subjec
         problem = g_strdup("'mean' needs one value per run: for a list, write 'count' before the measure");
     if (problem)
         problem_take(&loading->problems, node->at, problem);
-    else
+    else if (over == EXPECT_MEAN || !cannot_fail_report(loading, subject, node, limit, &condition))
         expectation_add(loading, subject, over, wanted, &condition);
 }
 
