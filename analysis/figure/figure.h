@@ -342,6 +342,8 @@ struct timeline_column {
     guint recorded;   /* bit per lane that the result records */
     guint censored;   /* bit per lane of outages whose last one was cut short */
     double lost;      /* the row of the scorecard in this run; NAN: unknown */
+    double delivery_outage; /* the same */
+    bool names_stop;  /* the scorecard has the share on time and the longest delivery stop instead of that outage */
     bool unprocessed; /* some unprocessed messages have no mark as lost ones */
     bool unconfirmed; /* no publish asks for a confirm, so the rows have no rate of confirms */
     double load_end;

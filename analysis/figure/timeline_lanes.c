@@ -216,7 +216,17 @@ static void faults_write(struct lanes_drawing *shown)
 
 /* ---- events ---- */
 
-/* The length of the longest outage. Only one that lasts until the end of the load gets an arrow. */
+static char *stop_text(const struct lane_row *row, bool censored)
+{
+    double longest_s = 0;
+    for (const struct lane_mark *mark = row->marks; mark < row->marks + row->count; mark++)
+        if (mark->lane == LANE_DELIVERY_STOP)
+            longest_s = fmax(longest_s, mark->end - mark->begin);
+    g_autofree char *longest = rounded_words(MEASURE_SECONDS, longest_s);
+    return longest_s > 0 ? g_strconcat(censored ? "≥ " : "", longest, " stop", NULL) : g_strdup("late");
+}
+
+/* The longest outage, as in the scorecard. Only one that lasts until the end of the load gets an arrow. */
 static char *outages_text(struct lane_row *row, const struct timeline_column *column, bool censored)
 {
     const struct lane_mark *marks = row->marks;
@@ -224,8 +234,13 @@ static char *outages_text(struct lane_row *row, const struct timeline_column *co
     for (guint i = 0; i < row->count; i++)
         at = marks[i].end - marks[i].begin >= marks[at].end - marks[at].begin ? i : at;
     row->form = censored && !(marks[row->count - 1].end < 0.95 * column->load_end) ? MARK_BOUND : MARK_BAR;
-    g_autofree char *longest =
-        (censored ? value_words : rounded_words)(MEASURE_SECONDS, marks[at].end - marks[at].begin);
+    bool of_delivery = shown_lane(marks) == LANE_DELIVERY;
+    if (of_delivery && column->names_stop && row->has_stops)
+        return stop_text(row, censored);
+    double longest_s = marks[at].end - marks[at].begin;
+    if (of_delivery && !censored && column->delivery_outage > longest_s)
+        longest_s = column->delivery_outage; /* it includes frozen consumers and dead letters */
+    g_autofree char *longest = (censored ? value_words : rounded_words)(MEASURE_SECONDS, longest_s);
     bool ended = row->form == MARK_BOUND && at + 1 < row->count;
     return g_strconcat(censored && !ended ? "≥ " : "", longest, NULL);
 }
@@ -329,13 +344,15 @@ static bool columns_ran_late(const GPtrArray *columns, double visible_s)
 static void lanes_note(struct drawing *drawing, const GPtrArray *columns, guint shown)
 {
     guint unmarked = 0, without_outages = 0;
+    bool names_stop = false;
     for (guint i = 0; i < columns->len; i++) {
         const struct timeline_column *column = columns->pdata[i];
+        names_stop |= column->names_stop && (shown >> LANE_DELIVERY & 1) != 0;
         unmarked += !lane_is_recorded(column, LANE_UNDELIVERED);
         without_outages += !lane_is_recorded(column, LANE_PUBLISH);
     }
     if (shown != 0)
-        figure_note(drawing, "Right: the number of events, or the longest outage.");
+        figure_note(drawing, "Right: the number of events, or the longest outage%s.", names_stop ? " or stop" : "");
     if (unmarked > 0)
         figure_note(
             drawing,

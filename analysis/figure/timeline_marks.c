@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "analysis/figure/timeline_marks.h"
+#include "analysis/result/scorecard.h"
 #include "analysis/text/score_rows.h"
 
 static const struct {
@@ -120,7 +121,7 @@ void marks_complete(struct timeline_column *column, const struct results *result
     struct json_object *result = variant != NULL ? variant->result : NULL;
     column->load_end = field_number(result, "time.load");
     column->repair = column->completion_repair = INFINITY;
-    column->lost = NAN;
+    column->lost = column->delivery_outage = NAN;
     if (variant != NULL) {
         guint64 shown = shown_run_typical(results, variant).seed;
         column->censored = (guint)run_is_cut(variant, "outage.publish.longest", shown) << LANE_PUBLISH |
@@ -131,6 +132,9 @@ void marks_complete(struct timeline_column *column, const struct results *result
         if (run_is_cut(variant, "latency.completion.max", shown) && load_ends_in_fault(column))
             column->completion_repair = column->load_end;
         column->lost = run_measure(variant, score_rows[SCORE_LOST].path, shown);
+        struct scorecard card = scorecard_read(result);
+        column->delivery_outage = run_measure(variant, score_path(&card, 1, SCORE_DELIVERY_OUTAGE), shown);
+        column->names_stop = score_is_replaced(&card, SCORE_DELIVERY_OUTAGE);
         column->unprocessed = run_measure(variant, "messages.discarded", shown) > 0 ||
                               run_measure(variant, "messages.in_progress", shown) > 0;
         struct json_object *run = shown == shown_run_stored(variant).seed ? result : NULL;

@@ -128,9 +128,9 @@ static void late_add(struct late_job *late, const struct job_summary *job, const
                      int64_t deadline_ns)
 {
     static const enum lateness by_fate[] = {
-        [JOB_OPEN] = LATE_SLOW,       [JOB_SUCCEEDED] = LATE_SLOW,       [JOB_LOST] = LATE_LOST,
-        [JOB_EXPIRED] = LATE_LOST,    [JOB_DROPPED] = LATE_DROPPED,      [JOB_DEAD_LETTERED] = LATE_DROPPED,
-        [JOB_UNROUTABLE] = LATE_LOST, [JOB_REJECTED] = LATE_UNPUBLISHED, [JOB_ABANDONED] = LATE_UNPUBLISHED};
+        [JOB_OPEN] = LATE_SLOW,           [JOB_SUCCEEDED] = LATE_SLOW,       [JOB_LOST] = LATE_LOST,
+        [JOB_EXPIRED] = LATE_LOST,        [JOB_DROPPED] = LATE_DROPPED,      [JOB_DEAD_LETTERED] = LATE_DROPPED,
+        [JOB_UNROUTABLE] = LATE_UNSERVED, [JOB_REJECTED] = LATE_UNPUBLISHED, [JOB_ABANDONED] = LATE_UNPUBLISHED};
     late->all.counts[by_fate[job->fate]]++;
     for (enum job_state state = 0; state < JOB_STATES && by_fate[job->fate] == LATE_SLOW; state++)
         late->all.spent_ns[state] += (double)job->spent_ns[state];

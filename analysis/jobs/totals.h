@@ -10,7 +10,8 @@
 
 #define NO_OTHER_BRANCH UINT32_MAX
 
-enum lateness { LATE_SLOW, LATE_LOST, LATE_DROPPED, LATE_UNPUBLISHED, LATENESSES }; /* the fates of late jobs */
+/* The fates of late jobs. An unserved one is routed to no consumer. */
+enum lateness { LATE_SLOW, LATE_LOST, LATE_DROPPED, LATE_UNPUBLISHED, LATE_UNSERVED, LATENESSES };
 
 struct late_group { /* all late jobs of a tally */
     uint64_t counts[LATENESSES];

@@ -13,6 +13,7 @@ struct expectation_result {
     struct value_range range; /* of `value` */
     uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */
     bool pooled;              /* ... but it was judged over all runs, and `seed` is the worst one */
+    bool by_luck;             /* it would fail if the forgotten messages had been lost */
     char *gap;                /* why its value does not decide it; NULL: no such reason */
     char *advice;             /* for the gap or the failure, as from censored_advice(); NULL: none */
     char *measure;            /* the full path of the measure that decided */

@@ -29,4 +29,8 @@ bool expectations_permit(const struct scenario *scenario, uint32_t queue, enum j
 /* The measure that also counts failing work, if that makes a difference. Otherwise `narrow`. */
 struct measure with_failing_work(const struct measures *run, struct measure narrow);
 
+/* expect_ranges.c: as expectation_blind_spot(), but only for forgotten messages. */
+char *expectation_forgotten(const struct scenario *scenario, const struct scenario_expectation *expectation,
+                            const struct measures *const *runs, const uint64_t *seeds, size_t count, char **ret_advice);
+
 #endif

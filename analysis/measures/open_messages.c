@@ -2,6 +2,7 @@
  * reads the ledger, which has the state of each message of a producer. */
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/dead_letters.h"
+#include "analysis/measures/forgotten.h"
 #include "analysis/measures/groups.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
@@ -148,6 +149,8 @@ static void open_score(const struct open_messages *open, uint64_t sequence, cons
         open_count(open, &counts->dropped, WITNESS_DROPPED, sequence, entry);
     } else {
         open_count(open, &counts->lost_total, WITNESS_LOST_TOTAL, sequence, entry);
+        struct message message = {.producer = open->producer, .sequence = sequence, .route = (uint16_t)open->queue};
+        forgotten_mark_lost(open->recorder->forgotten, &message);
         groups_count(open->recorder, open->record, GROUP_LOST);
         pipeline_result_open(open->recorder, open->record, sequence, false);
         timeline_mark(open->recorder->timeline, entry->intended_ns, MARK_LOST_TOTAL);

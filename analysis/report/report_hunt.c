@@ -145,6 +145,10 @@ static void harms_add(const struct subject *subject)
                         harm_seeds(risk, kind), field_text(risk, "runs"));
             report_last(subject->report)->detail = kind->severity < SEVERITY_STUCK && load_is_aside(subject);
         }
+    if (field_number(risk, "runs_with_forgotten") > 0)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Confirmed messages were forgotten, but reached a worker, in %s of %s seeds.",
+                   field_text(risk, "runs_with_forgotten"), field_text(risk, "runs"));
 }
 
 /* The settings of a swarm are drawn, so its harm says little: it takes one line, behind the findings. */

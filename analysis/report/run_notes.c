@@ -65,11 +65,10 @@ static void drain_note_add(const struct subject *subject)
                  "When the load ended, crashq repaired all faults. To make them permanent, set 'drain.heal: none'.");
 }
 
-/* The trace of such a message says that the broker has lost it, although no measure counts it. */
 static void near_loss_note_add(const struct subject *subject)
 {
     if (field(durability_finding(subject->result), "message") != NULL)
-        note_add(subject, "The broker did not keep every confirmed message, so a slower consumer could lose some.");
+        note_add(subject, "The broker forgot confirmed messages, so a slower consumer could lose some.");
 }
 
 static void workload_note_add(const struct subject *subject)

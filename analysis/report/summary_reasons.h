@@ -12,6 +12,7 @@ enum topic_id { /* the worst first */
                 LETTERS_LOST,
                 ERASED,
                 UNFINISHED,
+                FORGOTTEN,
                 STUCK,
                 FAILED,
                 DUPLICATED,

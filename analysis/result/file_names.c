@@ -6,8 +6,8 @@
 
 enum outcome_kind hunt_cause_outcome(const char *cause)
 {
-    static const char *const undecided[] = {HUNT_LIMIT,      HUNT_NODE_ENDED, HUNT_REFUSED,
-                                            HUNT_NO_VERDICT, HUNT_NOT_DRAWN,  NULL};
+    static const char *const undecided[] = {HUNT_LIMIT,     HUNT_NODE_ENDED, HUNT_REFUSED, HUNT_NO_VERDICT,
+                                            HUNT_NOT_DRAWN, HUNT_FORGOTTEN,  NULL};
     return g_strv_contains(undecided, cause) ? OUTCOME_UNTESTED : OUTCOME_FAILED;
 }
 

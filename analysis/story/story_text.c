@@ -194,10 +194,11 @@ static void put_fault(GString *text, const struct world_shape *shape, const stru
 
 static void put_loss(GString *text, const struct world_shape *shape, const struct event *event)
 {
+    const char *fate = (event->value & LOST_FORGOTTEN) != 0 ? "forgotten by the broker" : "lost";
     if (event->lost > 1)
-        g_string_append_printf(text, " and %u more are lost", event->lost - 1);
+        g_string_append_printf(text, " and %u more are %s", event->lost - 1, fate);
     else
-        g_string_append(text, " is lost");
+        g_string_append_printf(text, " is %s", fate);
     if ((event->value & LOST_DEAD_LETTER) != 0)
         g_string_append(text, ": no queue has the dead letter at the end");
     if ((event->value & LOST_SKIPPED) != 0)
@@ -294,6 +295,8 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
 {
     if (item == 'm' && event->kind == EVENT_TIMED_OUT && event->message.sequence == 0) {
         g_string_append(text, "a message");
+    } else if (item == 'm' && event->kind == EVENT_LOST && event->message.sequence == 0) {
+        g_string_append(text, "(already processed)");
     } else if (item == 'm') {
         g_autofree char *name = message_name(shape, &event->message);
         g_string_append(text, name);

@@ -172,7 +172,8 @@ static void json_event(struct trace_output *output, const struct event *event)
         json_unsigned(&json, "action", (guint64)event->time_ns);
     else
         json_decimal(&json, "time", event->time_ns, 9);
-    json_string(&json, "event", event_rows[event->kind].name);
+    bool is_forgotten = event->kind == EVENT_LOST && (event->value & LOST_FORGOTTEN) != 0;
+    json_string(&json, "event", is_forgotten ? "forgotten" : event_rows[event->kind].name);
     if (actor_has_name(shape, event->actor))
         json_string(&json, "actor", shape->actors[event->actor].name);
     if (actor_has_name(shape, event->peer))
@@ -181,7 +182,7 @@ static void json_event(struct trace_output *output, const struct event *event)
         g_autofree char *name = message_name(shape, &event->message);
         json_string(&json, "message", name);
     }
-    bool of_queue = event->message.sequence > 0 || event_rows[event->kind].about == ABOUT_QUEUE;
+    bool of_queue = event->message.sequence > 0 || is_forgotten || event_rows[event->kind].about == ABOUT_QUEUE;
     if (of_queue && event->queue < scenario_queue_total(shape->scenario))
         json_string(&json, "queue", shape->scenario->queues[event->queue].name);
     if (event->fault != UINT32_MAX)

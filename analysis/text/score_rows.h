@@ -44,6 +44,7 @@ enum score_id { /* in the order of CSV files */
                 SCORE_WORK_OUTAGE,
                 SCORE_WORK_STOP,
                 SCORE_WORK_LATE,
+                SCORE_FORGOTTEN,
                 SCORE_ROWS,
 };
 

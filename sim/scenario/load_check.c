@@ -123,7 +123,9 @@ static bool logs_widen_losses(const struct scenario *scenario)
 
 static void fate_read(const struct scenario *scenario, struct scenario_expectation *expectation)
 {
-    if (expectation->path == NULL || !holds_at_zero(expectation))
+    /* `queues.NAME.duplicated: any` exempts a stage from the limit of its pipeline. */
+    bool exempts = scenario->has_pipelines && expectation->condition == CONDITION_AT_LEAST && expectation->low == 0;
+    if (expectation->path == NULL || !(holds_at_zero(expectation) || exempts))
         return;
     g_autofree char *problem = NULL;
     g_autoptr(GArray) parts = path_split(expectation->path, &(uint32_t){0}, &problem);
@@ -137,7 +139,8 @@ static void fate_read(const struct scenario *scenario, struct scenario_expectati
         return;
     bool wide = expectation->plain || logs_widen_losses(scenario);
     for (enum property fate = PROPERTY_NONE_LOST; fate < PROPERTY_FATES_END; fate++)
-        if (g_str_equal(path_at(parts, first + 1)->text, fate_measures[fate]))
+        if (g_str_equal(path_at(parts, first + 1)->text, fate_measures[fate]) &&
+            (!exempts || (fate == PROPERTY_NONE_DUPLICATED && first > 0)))
             expectation->fate = fate == PROPERTY_NONE_VANISHED && wide ? PROPERTY_NONE_LOST : fate;
 }
 

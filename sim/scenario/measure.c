@@ -19,7 +19,7 @@ const struct measure_short measure_shorts[] = {
     {"missing", "messages.missing", "messages.missing and those that were delivered and never processed"},
     {"expired", "messages.expired", NULL},
     {"dead-lettered", "messages.dead_lettered", NULL},
-    {"duplicated", "messages.duplicated", NULL},
+    {"duplicated", "messages.duplicated", "messages.duplicated or that of the worst stage of a pipeline"},
     {"reordered", "messages.reordered", NULL},
     {"availability", "availability.publish.requests",
      "availability.publish.uptime or availability.delivery.uptime, whichever is lower"},

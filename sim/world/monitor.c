@@ -48,13 +48,17 @@ static void socket_describe(const struct world_shape *shape, uint32_t actor, int
     ret_range_ns[1] = ns_later(ret_range_ns[0], producer->retry_check_ns);
 }
 
-/* Work that a stage repeats is not a duplicate at the end of the pipeline, so it needs an expectation on its queue. */
+/* The short name `duplicated` covers every stage of a pipeline, except one with an expectation of its own. */
 static bool repeats_are_limited(const struct scenario *scenario, uint32_t queue)
 {
-    for (uint32_t i = 0; i < scenario->expectation_count; i++)
-        if (scenario->expectations[i].fate == PROPERTY_NONE_DUPLICATED && scenario->expectations[i].fate_queue == queue)
-            return true;
-    return false;
+    bool covered = false;
+    for (uint32_t i = 0; i < scenario->expectation_count; i++) {
+        const struct scenario_expectation *it = &scenario->expectations[i];
+        if (it->fate == PROPERTY_NONE_DUPLICATED && it->fate_queue == queue)
+            return it->condition != CONDITION_AT_LEAST;
+        covered |= it->fate == PROPERTY_NONE_DUPLICATED && it->fate_queue == ALL_QUEUES && it->plain;
+    }
+    return covered;
 }
 
 /* The run before a check only follows the messages. */

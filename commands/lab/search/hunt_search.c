@@ -74,7 +74,7 @@ static struct outcome outcome_of_real_run(const struct world_shape *shape, guint
     struct failure failure = {0};
     g_autofree char *untested = untested_reason(shape, result), *injected = injected_word(shape->scenario, result);
     struct outcome outcome = {.events = result->totals.events,
-                              .risk = risk_word(shape->scenario, result),
+                              .risk = risk_word(shape, result),
                               .injected = g_strdup(!drawn                          ? injected
                                                    : strchr(injected, '1') != NULL ? "1"
                                                                                    : "0"),
@@ -112,13 +112,25 @@ static struct outcome outcome_of_rounds(const struct hunt *hunt, guint64 seed)
     return outcome;
 }
 
+/* Other seeds can test an expectation that one seed leaves untested, but they cannot undo its narrow escape. */
+static bool escaped_loss(const struct scenario *scenario, const struct run_result *result)
+{
+    if (!(measures_get(result->measures, "messages.forgotten").value > 0))
+        return false;
+    g_autoptr(GArray) judged = expect_judge(scenario, (const struct measures *[]){result->measures}, &result->seed, 1);
+    for (guint i = 0; i < judged->len; i++)
+        if (g_array_index(judged, struct expectation_result, i).by_luck)
+            return true;
+    return false;
+}
+
 /* Frees the result. */
 static struct outcome outcome_of_result(const struct world_shape *shape, struct run_result *result, gboolean drawn)
 {
     struct failure failure = {0};
     struct outcome outcome = {
         .marks = result->totals.marks, .events = result->totals.events, .fingerprint = result->totals.fingerprint.low};
-    outcome.risk = risk_word(shape->scenario, result);
+    outcome.risk = risk_word(shape, result);
     outcome.injected = injected_word(shape->scenario, result);
     g_autofree char *untested = drawn ? NULL : untested_reason(shape, result);
     outcome.tests =
@@ -130,6 +142,8 @@ static struct outcome outcome_of_result(const struct world_shape *shape, struct 
     /* A run that ends early has undelivered messages. Only a violation that the oracle saw counts then. */
     if (limit && (!drawn || !properties_any(result->totals.violated) || failure.property == NULL)) {
         outcome.cause = g_strdup(HUNT_LIMIT);
+    } else if (!failed && !drawn && escaped_loss(shape->scenario, result)) {
+        outcome.cause = g_strdup(HUNT_FORGOTTEN);
     } else {
         outcome.cause = !failed ? g_strdup("") : drawn ? shrink_generated_cause(&failure) : failure_text(&failure);
         outcome.named = failed && (failure.check == NULL || stopped_by_model(failure.check));

@@ -167,6 +167,7 @@ static void json_risk(struct json *json, const struct scenario *scenario, const 
     json_open(json, "at_risk", '{');
     json_unsigned(json, "runs", risk->runs);
     json_unsigned(json, "runs_with_loss", risk->runs_with_loss);
+    json_unsigned(json, "runs_with_forgotten", risk->runs_with_forgotten);
     json_unsigned(json, "runs_not_covered", 0); /* a released field */
     json_open(json, "runs_with_harm", '{');
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
@@ -397,6 +398,7 @@ static gboolean risk_read(struct risk *risk, struct json_object *tree)
         if (!number_read(harms, harm_kinds[kind].key, &risk->runs_with_harm[kind]))
             return FALSE;
     return number_read(tree, "at_risk.runs", &risk->runs) &&
+           number_read(tree, "at_risk.runs_with_forgotten", &risk->runs_with_forgotten) &&
            number_read(tree, "at_risk.runs_with_loss", &risk->runs_with_loss);
 }
 

@@ -2,7 +2,7 @@
  * to lose.
  *
  * Each run is encoded as a string (word): one letter for the run, one for each queue, a colon, and the bits of its
- * harm_kinds in hexadecimal. */
+ * harm_kinds in hexadecimal. The next bit stands for forgotten messages. */
 #include "commands/study/experiment/experiment.h"
 
 #include <math.h>
@@ -12,7 +12,8 @@
 #include "analysis/result/json.h"
 
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
-G_STATIC_ASSERT(HARM_KINDS < 32);
+enum { FORGOTTEN_BIT = HARM_KINDS };
+G_STATIC_ASSERT(FORGOTTEN_BIT < 32);
 
 struct risk *risk_new(uint32_t queue_count)
 {
@@ -31,18 +32,33 @@ static char queue_letter(const char *name, uint32_t queue, const struct measures
         return SPARED;
     for (guint i = 0; measures->fault_spans != NULL && i < measures->fault_spans->len; i++)
         waiting += g_array_index(measures->fault_spans, struct fault_span, i).holding >> queue % 32 & 1;
+    g_autofree char *forgotten = g_strconcat(subject, ".messages.forgotten", NULL);
+    waiting += fmax(0, measures_get(measures, forgotten).value); /* they show the risk, too */
     return waiting == 0 ? EMPTY : WAITING;
 }
 
-char *risk_word(const struct scenario *scenario, const struct run_result *result)
+/* A real broker, a real program or another model can have a bug that only waiting messages reveal. */
+static bool queue_could_lose(const struct world_shape *shape, uint32_t queue)
 {
+    const struct scenario *scenario = shape->scenario;
+    return scenario_is_real(scenario) || scenario->guest != NULL || scenario->model != MODEL_BROKER ||
+           queue_may_forget(shape, queue);
+}
+
+char *risk_word(const struct world_shape *shape, const struct run_result *result)
+{
+    const struct scenario *scenario = shape->scenario;
     g_autofree char *word = g_malloc0(scenario->queue_count + 2);
     unsigned harms = 0;
     word[0] = measures_get(result->measures, "messages.lost").value > 0 ? LOSS : NO_LOSS;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        word[queue + 1] = queue_letter(scenario->queues[queue].name, queue, result->measures);
+        word[queue + 1] = queue_could_lose(shape, queue)
+                              ? queue_letter(scenario->queues[queue].name, queue, result->measures)
+                              : SPARED;
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         harms |= run_harm(scenario, result, kind) > 0 ? 1u << kind : 0;
+    if (measures_get(result->measures, "messages.forgotten").value > 0)
+        harms |= 1u << FORGOTTEN_BIT;
     return g_strdup_printf("%s:%x", word, harms);
 }
 
@@ -53,6 +69,7 @@ void risk_add(struct risk *risk, const char *word)
     risk->runs++;
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         risk->runs_with_harm[kind] += harms >> kind & 1;
+    risk->runs_with_forgotten += harms >> FORGOTTEN_BIT & 1;
     risk->runs_with_loss += word[0] == LOSS;
     for (uint32_t queue = 0; queue < risk->queue_count && word[queue] != '\0'; queue++) {
         risk->queues[queue].injected += word[queue + 1] == EMPTY || word[queue + 1] == WAITING;
@@ -94,7 +111,7 @@ void idle_json(struct json *json, const struct experiment *experiment)
 {
     g_autofree struct risk *risk = risk_new(experiment->scenario->queue_count);
     for (guint i = 0; i < experiment->results->len; i++) {
-        g_autofree char *word = risk_word(experiment->scenario, experiment->results->pdata[i]);
+        g_autofree char *word = risk_word(experiment->shape, experiment->results->pdata[i]);
         risk_add(risk, word);
     }
     risk_json(json, experiment->scenario, risk);

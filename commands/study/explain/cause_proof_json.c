@@ -117,11 +117,20 @@ static void loss_event_json(struct json *json, const struct experiment *experime
     json_close(json, '}');
 }
 
+/* The record of an unserved job ends with its publish, so only the scorecard knows what became of its message. */
+static const char *fate_key(const struct run_result *run, enum lateness fate)
+{
+    static const char *const keys[LATENESSES] = {"slow", "lost", "dropped", "unpublished", "unserved"};
+    bool any_lost = result_value(run, "messages.lost_total") > 0, any_left = result_value(run, "messages.pending") > 0;
+    if (fate != LATE_UNSERVED || any_lost == any_left)
+        return keys[fate];
+    return any_lost ? "lost" : "unfinished";
+}
+
 /* A job of another producer blocks the late ones if it kept a worker of their queue for longer than their deadline. */
 static void late_json(struct json *json, const struct scenario *scenario, const struct proof *proof,
                       const struct harm *harm)
 {
-    static const char *const fates[LATENESSES] = {"slow", "lost", "dropped", "unpublished"};
     const struct late_job *late = measures_late_job(proof->run->measures, harm->path);
     const struct scenario_producer *own = &scenario->producers[late->job.source],
                                    *longest = &scenario->producers[late->longest_source];
@@ -136,7 +145,7 @@ static void late_json(struct json *json, const struct scenario *scenario, const 
     if (groups > 1)
         json_string(json, "producer", own->name);
     json_number(json, "late", harm->whole);
-    json_string(json, "fate", fates[harm->row]);
+    json_string(json, "fate", fate_key(proof->run, harm->row));
     if (harm->row != LATE_SLOW)
         return;
     json_string(json, "state", states[state]);

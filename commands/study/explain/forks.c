@@ -144,7 +144,7 @@ static struct rerun rerun_of(const struct world_shape *shape, guint64 seed, cons
     static const struct occurrence none;
     const struct simulator_options options = {
         .seed = seed,
-        .only_measures = true,
+        .only_measures = true, /* so `messages.forgotten` stays 0, and no cause is sought for it */
         .sink = recorder_sink,
         .occurrences = occurrences->len > 0 ? &g_array_index(occurrences, struct occurrence, 0) : &none,
         .occurrence_count = occurrences->len};

@@ -85,7 +85,9 @@ struct experiment {
 struct run_result *run_one(const struct world_shape *shape, guint64 seed, gboolean may_cut, gint64 *ret_cut_ns);
 /* The same, with may_cut. The result is also NULL if the run has not ended after about this many events. */
 struct run_result *run_one_short(const struct world_shape *shape, guint64 seed, guint64 events_max);
-/* The same in less time, but the properties and the fingerprint of the result mean nothing. */
+/* Whether the settings let the broker forget a confirmed message of this queue, given the faults of the scenario. */
+bool queue_may_forget(const struct world_shape *shape, uint32_t queue);
+/* The same as run_one_short() in less time, but the properties and the fingerprint of the result mean nothing. */
 struct run_result *run_for_measures(const struct world_shape *shape, guint64 seed, gboolean may_cut,
                                     guint64 events_max);
 /* The same without may_cut. After about this many events, the run ends early as at a limit of the simulator. */

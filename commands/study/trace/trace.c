@@ -7,6 +7,7 @@
 
 #include "analysis/story/story.h"
 #include "commands/cli/cli.h"
+#include "commands/study/trace/loss_split.h"
 #include "commands/study/trace/message_family.h"
 #include "commands/study/trace/record_fate.h"
 #include "models/base/units.h"
@@ -47,7 +48,7 @@ struct selection {
     bool settled;          /* MESSAGE: it was delivered, removed or lost */
     bool confirmed;        /* MESSAGE: a node has confirmed it */
     bool began;            /* the first event was selected */
-    struct event losses;   /* CLUSTER: lost messages without another event between them; lost 0: none */
+    struct event losses[2]; /* CLUSTER: lost and forgotten messages without another event between; lost 0: none */
     struct property_set broken; /* CLUSTER: the properties whose first breach was told */
     GArray *earlier;       /* before that: struct event with a lasting effect */
     GArray *waiting;       /* MESSAGE: struct event that belong to the story if the message has another event */
@@ -188,16 +189,20 @@ static bool event_disturbs(const struct event *event)
 
 static void losses_emit(struct selection *selection)
 {
-    if (selection->losses.lost > 0)
-        selection->listener->event(selection->listener->context, &selection->losses);
-    selection->losses.lost = 0;
+    size_t first = selection->losses[1].time_ns < selection->losses[0].time_ns;
+    for (size_t i = 0; i < G_N_ELEMENTS(selection->losses); i++) {
+        struct event *losses = &selection->losses[first ^ i];
+        if (losses->lost > 0)
+            selection->listener->event(selection->listener->context, losses);
+        losses->lost = 0;
+    }
 }
 
 /* Failures are kept for all nodes and clients. The overview tells the losses of a queue as one event, and only the
  * first breach of any other property. */
 static void event_emit(struct selection *selection, const struct event *event)
 {
-    struct event *losses = &selection->losses;
+    struct event *losses = &selection->losses[(event->value & LOST_FORGOTTEN) != 0];
     if (event->kind != EVENT_LOST && event->kind != EVENT_BROKEN &&
         !actor_is_named(selection->shape, event->actor, selection->filter->only))
         return;
@@ -211,7 +216,8 @@ static void event_emit(struct selection *selection, const struct event *event)
         losses->lost += event->lost;
         return;
     }
-    losses_emit(selection);
+    if (!grouped || losses->lost > 0)
+        losses_emit(selection);
     if (grouped)
         *losses = *event;
     else
@@ -393,6 +399,7 @@ static void selection_event(void *context, const struct event *event)
                                  LOST_WITH_QUEUE | LOST_DAMAGED)) == 0 &&
                 !selection->blind)
                 loss_explain(copies_of(selection, event), &told);
+            told.value |= event->value & LOST_FORGOTTEN;
             told.lost = 1;
         }
         event_emit(selection, &told);
@@ -534,7 +541,8 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
         source->shape->oracle.followed_sequence =
             filter->message.sequence <= UINT32_MAX ? (uint32_t)filter->message.sequence : 0;
     }
-    player.story = story_new(source->shape, selection_event, &player.selection);
+    struct loss_split split = loss_split_new(source, &filter->message, selection_event, &player.selection);
+    player.story = story_new(source->shape, loss_split_event, &split);
     if (filter->waits)
         story_tell_waits(player.story);
     if (filter->protocol)
@@ -543,6 +551,7 @@ char *trace_play(const struct trace_source *source, const struct trace_filter *f
         story_tell_mismatches(player.story, listener->mismatch, listener->context);
     char *failure = source->recorded != NULL ? play_recorded(&player, source) : play_repeated(&player, source);
     story_free(player.story);
+    loss_split_clear(&split);
     aftermath_emit(&player.selection);
     losses_emit(&player.selection);
     g_hash_table_unref(player.selection.holders);

@@ -89,6 +89,10 @@ def harm(hunt, match):
     hunt.assert_share(match, sum(run[whole] > sum(run[part] for part in parts) for run in runs))
 
 
+def forgotten(hunt, match):
+    hunt.assert_share(match, sum(run["messages"]["forgotten"] > 0 for run in hunt.runs))
+
+
 def only_tested(hunt, match):
     """A run that passes has tested everything. After a failure or a missing fault, a run does not say whether it tested the guarantees."""
     passed = sum(run["verdict"] == "held" for run in hunt.runs)
@@ -168,6 +172,7 @@ TEMPLATES = {
     failures: rf"{SHARE} failed(?:: (?P<causes>.*))?",
     never_occurred: r"the fault '(?P<fault>\S+)' never occurred\. 'crashq run' shows why",
     harm: rf"(?P<harm>{'|'.join(HARMS)}) in {SHARE}",
+    forgotten: rf"confirmed messages were forgotten, but reached a worker, in {SHARE}",
     only_tested: rf"only {SHARE} tested all guarantees and expectations",
     bound: r"(?:it takes more than (?P<runs>\d+) runs? to rule out a failure: its chance|with 95 % confidence, the chance of a failure) in a run"
            r"(?P<kind> without faults| with a fault| with all its faults)? (?:could still be|is below) (?P<chance>[0-9.]+ %)",

@@ -62,7 +62,7 @@ def test_equal_rows_fold_unless_they_show_an_impact_or_are_expected(crashq):
 
 
 def test_the_note_on_idle_queues_needs_a_question_about_losses(crashq):
-    faults = [KILL | {"at": "2025ms"}]
+    faults = [KILL | {"at": "2025ms", "disk": "wipe"}]
     assert "losses" not in notes(output(crashq, "run", faults=faults, expect={"max-outage": "10s"}))
     assert "losses" not in notes(compared(crashq, faults=faults))
     assert re.search(r"says little about losses: .* To build a backlog, .*stall: consumer c", notes(output(crashq, "run", faults=faults, expect={"lost": 0})))

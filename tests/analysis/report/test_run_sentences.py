@@ -19,9 +19,10 @@ RUNS = r"(?:in (?P<hits>\d+) of (?P<runs>\d+) runs, )?"
 WHERE = r"(?: in queue (?P<queue>\w+))?(?P<cause>[ ,;].*)?"
 LENGTH = rf"(?P<most>up to )?(?P<least>at least )?(?P<time>{TIME})(?P<more> or more)?(?P<mean> on average)?"
 COUNTS = {"lost": "messages.lost_total", "unfinished at the end": "messages.pending", "stuck at a consumer": "messages.stuck",
-          "rejected or never confirmed": "messages.failed", "processed": "messages.duplicated",
+          "rejected or never confirmed": "messages.failed", "processed": "messages.duplicated", "forgotten by the broker": "messages.forgotten",
           "rejected for good by a consumer": "messages.dropped", "dropped after the last attempt had failed": "messages.dropped"}
-FATES = {"lost": "messages.lost_total", "given up by the workers": "jobs.failed_attempts", "failed publishes": "messages.failed"}
+FATES = {"lost": "messages.lost_total", "given up by the workers": "jobs.failed_attempts", "failed publishes": "messages.failed",
+         "unfinished at the end": "messages.pending"}
 WORSE = {"lost messages": "messages.lost_total", "dropped messages": "messages.dropped", "failed publishes": "messages.failed",
          "unfinished messages": "messages.pending", "duplicates": "messages.duplicated", "the publishing outage": "outage.publish.longest",
          "the delivery outage": "outage.processing", "the slowest job": "jobs.time_to_success.max", "the median confirm": "latency.confirm.p50",
@@ -401,7 +402,7 @@ def timeout(run, match):
 
 SIDE = "(?P<side>publishing|delivery)"
 TEMPLATES = {
-    count: rf"{RUNS}(?P<most>up to )?(?P<count>\d+) (?:message|duplicate)(?P<verb> was|s were) (?P<words>{'|'.join(COUNTS)}){WHERE}",
+    count: rf"{RUNS}(?P<most>up to )?(?P<count>\d+) (?:(?:confirmed )?message|duplicate)(?P<verb> was|s were) (?P<words>{'|'.join(COUNTS)}){WHERE}",
     late: r"(?:in seed (?P<seed>\d+), )?(?P<count>\d+) (?:of the (?P<all>\d+) late )?jobs? (?:of producer (?P<producer>\w+) )?(?:was|were) "
           rf"(?P<fate>late|slow|{'|'.join(FATES)})(?P<cause>[ ,;].*)?",
     stop: rf"{RUNS}{SIDE}(?P<some> of some messages)? stopped for {LENGTH}{WHERE}",

@@ -145,7 +145,7 @@ static void the_oracle_and_the_measures_count_the_same_fates(G_GNUC_UNUSED void 
         struct scenario *scenario =
             scenario_with(swarm_generate(&(struct swarm){.fixed = fixed, .file = "drawn"}, &recipe), "{from: 1ms}",
                           "{messages.lost_total: 0, messages.lost_by_rule: 0, messages.lost: 0, messages.dropped: 0, "
-                          "duplicated: 0, messages.failed: 0}",
+                          "messages.duplicated: 0, messages.failed: 0}",
                           NULL);
         if (scenario != NULL && counts_differ(scenario, met)) {
             scenario_print(scenario);

@@ -155,7 +155,9 @@ def test_more_workers_are_no_fix_for_a_loss_that_they_only_outrun(crashq):
     text = scenario(consumer="service: 150ms, prefetch: 1", faults="{at: 3025ms, kill: n1, disk: wipe, restart: 1s}", load="every: 100ms",
                     expect="lost: 0, on-time: 90% within 2s")
     assert fix_of(crashq, text)[0] == {}
-    crashq("run", "s.yaml", "--set", "consumers.c.count=4", "--runs", 5)
+    crashq("run", "s.yaml", "--set", "consumers.c.count=4", "--runs", 5, status=3)
+    scorecard = crashq.result()["scorecard"]
+    assert scorecard["lost"]["hits"] == 0 and scorecard["forgotten"]["hits"] == 5
 
 
 def test_a_variant_is_fixed_although_it_sets_the_key(crashq):

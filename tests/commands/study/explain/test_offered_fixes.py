@@ -7,7 +7,8 @@ from advice import CASES, SHIPPED, arguments_of, settings_of, sized
 FIXES = {
     "a second gap in other seeds": ([CASES / "wrong-fix.yaml", "--runs", 6],
                                     {"consumers.worker.dedupe.shared": "true", "queues.orders.confirm-after": "all"}),
-    "the remedy breaks another expectation": ([CASES / "hidden-fix.yaml"], {"producers.api.confirms": "true"}),
+    "the remedy breaks another expectation": ([CASES / "hidden-fix.yaml", "--set", "expect.messages.forgotten=any"],
+                                              {"producers.api.confirms": "true"}),
     "the whole remedy": ([CASES / "partial-fix.yaml"], {"producers.web.confirms": "true", "queues.orders.confirm-after": "all"}),
     "poison": ([CASES / "poison.yaml"], {"queues.q.delivery-limit": "5"}),
     "workers despite a bottleneck": ([CASES / "bottleneck.yaml"], {"consumers.worker.count": "20"}),
@@ -34,6 +35,12 @@ def test_the_fix_holds(crashq, name):
     assert settings_of(fix) == wanted
     without_runs = command[:command.index("--runs")] if "--runs" in command else command
     crashq("run", *without_runs, *arguments_of(fix), "--seed", 1000, "--runs", sized(1, 30))
+
+
+def test_a_change_after_which_the_broker_still_forgets_messages_is_no_fix(crashq):
+    crashq("run", CASES / "hidden-fix.yaml", status=1)
+    summary = crashq.result()["summary"]
+    assert "fix" not in summary and summary["fix_search"]["tried"] > 0
 
 
 def test_lucky_seeds_give_no_fix(crashq):

@@ -1,0 +1,209 @@
+/* See forgotten.h. The oracle names only one message of a breach, so the others come from the ledgers. A ledger no
+ * longer has a message that was processed and awaits its ack. Such messages make up the rest of the oracle's count. */
+#include "analysis/measures/forgotten.h"
+
+#include <math.h>
+
+#include "analysis/measures/recorder.h"
+
+struct suspect { /* a message that the broker may have forgotten in a breach */
+    struct message message;
+    bool lost;
+};
+
+struct breach_note {
+    int64_t time_ns;
+    uint32_t count;
+    guint first, end; /* its suspects, beginning with the message that the oracle named */
+};
+
+struct forgotten {
+    GArray *breaches;       /* struct breach_note */
+    GPtrArray *suspects;    /* struct suspect */
+    GHashTable *by_message; /* the same ones */
+};
+
+static guint suspect_hash(gconstpointer key)
+{
+    const struct message *message = &((const struct suspect *)key)->message;
+    return (guint)(message->sequence * 8191 + (uint64_t)message->producer * 127 + message->route);
+}
+
+static gboolean suspect_equal(gconstpointer left, gconstpointer right)
+{
+    const struct message *one = &((const struct suspect *)left)->message;
+    const struct message *other = &((const struct suspect *)right)->message;
+    return message_key(one) == message_key(other) && one->route == other->route;
+}
+
+static struct forgotten *forgotten_new(void)
+{
+    struct forgotten *forgotten = g_new(struct forgotten, 1);
+    forgotten->breaches = g_array_new(FALSE, FALSE, sizeof(struct breach_note));
+    forgotten->suspects = g_ptr_array_new_with_free_func(g_free);
+    forgotten->by_message = g_hash_table_new(suspect_hash, suspect_equal);
+    return forgotten;
+}
+
+void forgotten_free(struct forgotten *forgotten)
+{
+    if (forgotten == NULL)
+        return;
+    g_hash_table_unref(forgotten->by_message);
+    g_ptr_array_unref(forgotten->suspects);
+    g_array_unref(forgotten->breaches);
+    g_free(forgotten);
+}
+
+static struct suspect *suspect_find(const struct forgotten *forgotten, const struct message *message)
+{
+    return g_hash_table_lookup(forgotten->by_message, &(struct suspect){.message = *message});
+}
+
+/* A message that an earlier breach only suspected moves to this one, which names it. */
+static void suspect_add(struct forgotten *forgotten, const struct message *message)
+{
+    struct suspect *suspect = g_new(struct suspect, 1);
+    *suspect = (struct suspect){.message = *message};
+    g_ptr_array_add(forgotten->suspects, suspect);
+    g_hash_table_add(forgotten->by_message, suspect);
+}
+
+/* ---- during the run ---- */
+
+struct ledger_search {
+    struct recorder *recorder;
+    const struct producer_record *record;
+};
+
+static void entry_examine(void *context, uint64_t sequence, struct ledger_entry *entry)
+{
+    const struct ledger_search *search = context;
+    struct recorder *recorder = search->recorder;
+    const unsigned ends = LEDGER_COMPLETED | LEDGER_REMOVED | LEDGER_DISCARDED | LEDGER_DEAD_LETTERED;
+    if ((entry->flags & (LEDGER_ACKNOWLEDGED | ends)) != LEDGER_ACKNOWLEDGED ||
+        holdings_keep(recorder, search->record->partition, entry))
+        return;
+    uint32_t holder = entry->consumer - recorder->nodes;
+    const struct scenario_consumer *consumer = holder < recorder->clients ? recorder->producers[holder].consumes : NULL;
+    if (consumer != NULL && consumer->auto_ack)
+        return; /* the broker was meant to delete it */
+    struct message message = {.producer = recorder->nodes + search->record->client,
+                              .sequence = sequence,
+                              .route = (uint16_t)search->record->queue};
+    if (suspect_find(recorder->forgotten, &message) == NULL)
+        suspect_add(recorder->forgotten, &message);
+}
+
+static bool is_plain_queue(const struct scenario *scenario, uint32_t queue)
+{
+    return queue < scenario->queue_count && !scenario->queues[queue].is_log;
+}
+
+static void ledgers_examine(struct recorder *recorder)
+{
+    for (uint32_t i = 0; i < recorder->records; i++) {
+        struct ledger_search search = {recorder, &recorder->producers[i]};
+        if (search.record->ledger != NULL && is_plain_queue(recorder->scenario, search.record->queue))
+            ledger_foreach_open(search.record->ledger, entry_examine, &search);
+    }
+}
+
+void forgotten_breach(struct recorder *recorder, const struct history_event *event)
+{
+    const struct verdict *verdict = event->verdict;
+    if (!properties_has(verdict->breached, PROPERTY_DURABILITY))
+        return;
+    const struct message *named = &verdict->message;
+    /* Dead letters that vanish have a measure of their own. */
+    if (!is_plain_queue(recorder->scenario, named->route) || named->sequence == 0 || message_deaths(named) > 0)
+        return;
+    if (recorder->forgotten == NULL)
+        recorder->forgotten = forgotten_new();
+    struct forgotten *forgotten = recorder->forgotten;
+    struct breach_note breach = {event->time_ns, verdict->breaches, .first = forgotten->suspects->len};
+    suspect_add(forgotten, named);
+    if (breach.count > 1)
+        ledgers_examine(recorder);
+    breach.end = forgotten->suspects->len;
+    if (properties_count(verdict->breached) > 1) /* the count includes the other properties */
+        breach.count = MIN(breach.count, breach.end - breach.first);
+    g_array_append_val(forgotten->breaches, breach);
+}
+
+/* ---- the end of the run ---- */
+
+void forgotten_mark_lost(struct forgotten *forgotten, const struct message *message)
+{
+    struct suspect *suspect = forgotten != NULL ? suspect_find(forgotten, message) : NULL;
+    if (suspect != NULL)
+        suspect->lost = true;
+}
+
+/* Adds to the forgettings of one breach, which begin at `first`. */
+static void forgetting_add(GArray *list, guint first, struct forgetting added, const struct message *preferred)
+{
+    for (guint i = first; i < list->len; i++) {
+        struct forgetting *known = &g_array_index(list, struct forgetting, i);
+        if (known->lost != added.lost || known->example.route != added.example.route)
+            continue;
+        known->count += added.count;
+        if (preferred != NULL && message_key(&added.example) == message_key(preferred))
+            known->example = added.example;
+        return;
+    }
+    g_array_append_val(list, added);
+}
+
+/* The suspects can outnumber the oracle's count, so those that are lost take their places first. */
+static void breach_divide(GArray *list, const struct forgotten *forgotten, const struct breach_note *breach,
+                          const struct message *preferred)
+{
+    const struct suspect *named = forgotten->suspects->pdata[breach->first];
+    struct forgetting one = {breach->time_ns, named->message, named->message, .count = 1, .lost = named->lost};
+    guint first = list->len;
+    uint32_t left = breach->count - 1;
+    forgetting_add(list, first, one, preferred);
+    for (int lost = 1; lost >= 0; lost--)
+        for (guint i = breach->first + 1; i < breach->end && left > 0; i++) {
+            const struct suspect *suspect = forgotten->suspects->pdata[i];
+            if (suspect->lost != lost || suspect_find(forgotten, &suspect->message) != suspect)
+                continue;
+            one.example = suspect->message;
+            one.lost = suspect->lost;
+            forgetting_add(list, first, one, preferred);
+            left--;
+        }
+    struct message unnamed = {.route = named->message.route};
+    if (left > 0)
+        forgetting_add(list, first, (struct forgetting){breach->time_ns, named->message, unnamed, left, false}, NULL);
+}
+
+GArray *recorder_forgettings(const struct recorder *recorder, const struct message *preferred)
+{
+    const struct forgotten *forgotten = recorder->forgotten;
+    GArray *list = g_array_new(FALSE, FALSE, sizeof(struct forgetting));
+    for (guint i = 0; forgotten != NULL && i < forgotten->breaches->len; i++)
+        breach_divide(list, forgotten, &g_array_index(forgotten->breaches, struct breach_note, i), preferred);
+    return list;
+}
+
+void forgotten_close(struct recorder *recorder)
+{
+    g_autoptr(GArray) list = recorder_forgettings(recorder, NULL);
+    for (guint i = 0; i < list->len; i++) {
+        const struct forgetting *forgetting = &g_array_index(list, struct forgetting, i);
+        struct queue_traffic *traffic = &recorder->traffic[forgetting->example.route];
+        if (forgetting->lost)
+            continue;
+        traffic->counts.forgotten += forgetting->count;
+        if (forgetting->example.sequence > 0)
+            traffic_witness(traffic, WITNESS_FORGOTTEN, forgetting->time_ns, &forgetting->example);
+    }
+}
+
+/* A real program acknowledges in its own way, so its processed messages are unknown. */
+double measured_forgotten(const struct measured_run *run)
+{
+    return run->recorder->guest != UINT32_MAX ? NAN : (double)run->traffic->counts.forgotten;
+}
