@@ -5,14 +5,18 @@
 #
 # crashq fills in these placeholders, in the same way for all designs:
 #
-#   T            a unit of time that outlasts the scenario's slowest failover. A run lasts at least 4T after its warm-up
-#   $leader      the leader of the first producer's queue. In an active queue, it is one of the replicas
+#   T            a unit of time that outlasts the scenario's slowest failover. Times count from shortly before the peak load
+#   $leader      the leader of the busiest queue. In an active queue, it is one of the replicas
 #   $follower    another replica of that queue
 #   $replicas    each of its replicas
+#   $zone        the zone of its first leader. A scenario without zones has no row for such a set
 #   $producers   each group of producers
 #   $consumers   each group of consumers
+#   $stallable   each group of consumers that acknowledges, and whose backlog would not run into a timeout, a TTL or a limit
 #
 # A fault is repeated for each of several targets. With `in-turn: true`, these copies are spread evenly over 1T.
+# A row is measured for 4T, unless its set has a `duration`, such as 8T. `prepare` builds a backlog that the faults can
+# lose. Until the workers have caught up with it, only publishing is timed.
 fault-sets:
   process-dies:
     description: the leader is killed
@@ -40,14 +44,23 @@ fault-sets:
     faults:
       - {at: uniform(0.2T..0.4T), power-off: $leader, restart: 1.5T}
       - {at: 1.4T, power-off: $follower, restart: 1T}
+  all-machines:
+    description: they lose power at once
+    prepare: [{at: 0.2T, isolate: $stallable, for: 0.3T}] # a stalled worker would still fetch the backlog, and so save it
+    faults: [{at: uniform(0.45T..0.5T), power-off: all, restart: 0.2T}]
   workers-restart:
     description: while a node is down
+    prepare: [{at: 0.2T, stall: $stallable, for: 0.3T}]
     faults:
-      - {at: 0.2T, stall: $consumers, for: 0.3T}
       - {at: uniform(0.45T..0.5T), kill: $leader, restart: 1.3T}
       - {at: 1.5T, stop: $consumers, restart: 0.05T}
   disks-replaced:
     description: one node after the other
-    faults:
-      - {at: 0.2T, stall: $consumers, for: 1.5T}
-      - {at: uniform(0.4T..0.45T), kill: $replicas, in-turn: true, disk: wipe, restart: 0.02T}
+    prepare: [{at: 0.2T, stall: $stallable, for: 1.5T}]
+    faults: [{at: uniform(0.4T..0.45T), kill: $replicas, in-turn: true, disk: wipe, restart: 0.02T}]
+  zone-dies:
+    description: the leader's loses power
+    faults: [{at: uniform(0.4T..0.6T), power-off: $zone, restart: 1T}]
+  zone-isolated:
+    description: "partition: zone alone"
+    faults: [{at: uniform(0.4T..0.6T), isolate: $zone, for: 1T}]

@@ -176,7 +176,7 @@ static void task_add(struct job_totals *totals, const struct job_task *task, con
 {
     const struct scenario *scenario = totals->scenario;
     struct queue_jobs *queue = &totals->queues[task->branch->queue];
-    if (scenario->has_pipelines && task->worked_ns != NS_NEVER) {
+    if (scenario->has_pipelines && task->worked_ns != NS_NEVER && job->due_ns >= scenario->warm_up_ns) {
         queue->stage_time = queue->stage_time != NULL ? queue->stage_time : histogram_new();
         histogram_add(queue->stage_time, task->worked_ns - task->part->due_ns);
     }
@@ -202,11 +202,30 @@ static void life_add(struct job_totals *totals, const struct job_summary *job)
         bin->spent_ns[state] += (double)job->spent_ns[state];
 }
 
+/* In a delivery warm-up, a job is timed only until it is published. A publishing outage thus still makes it late. */
+NOT_INLINED
+static struct job_summary job_until_published(struct job_summary job)
+{
+    if (job.fate != JOB_SUCCEEDED)
+        return job;
+    for (enum job_state state = 0; state < JOB_STATES; state++)
+        if (state != JOB_PUBLISHING)
+            job.spent_ns[state] = 0;
+    job.done_ns = job.ended_ns = job.due_ns + job.spent_ns[JOB_PUBLISHING];
+    return job;
+}
+
 FLATTENED void job_totals_add(struct job_totals *totals, const struct job_record *record, const struct job_summary *job)
 {
     const struct scenario *scenario = totals->scenario;
-    if (job->due_ns < scenario->warm_up_ns)
-        return;
+    struct job_summary published;
+    if (job->due_ns < scenario->warm_up_ns) {
+        bool left_backlog = job->fate == JOB_LOST || job->fate == JOB_EXPIRED; /* the message counts have it */
+        if (job->due_ns < scenario_publish_warm_up_ns(scenario) || left_backlog)
+            return;
+        published = job_until_published(*job);
+        job = &published;
+    }
     totals->count++;
     totals->failed_attempts += job->failed_attempts;
     totals->lost += job->fate == JOB_LOST;

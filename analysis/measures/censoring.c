@@ -234,7 +234,7 @@ void censoring_message_open(const struct recorder *recorder, const struct produc
                             const struct ledger_entry *entry, enum open_fate fate)
 {
     struct queue_traffic *traffic = producer->traffic;
-    if (!recorder_counts(recorder, entry->intended_ns) || (entry->flags & LEDGER_REJECTED) != 0)
+    if (!recorder_counts_publish(recorder, entry->intended_ns) || (entry->flags & LEDGER_REJECTED) != 0)
         return;
     bool unconfirmed = (entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_NO_CONFIRM)) == 0;
     if (unconfirmed && record_is_of_stage(producer)) /* the stage's input stands for it */
@@ -250,7 +250,8 @@ void censoring_message_open(const struct recorder *recorder, const struct produc
             request_open(recorder, censoring, SIDE_PUBLISH, entry->intended_ns);
     }
     if (!delivery_is_measured(recorder, traffic) || traffic->serving.subscribed_ns > 0 || fate == OPEN_REMOVED ||
-        (entry->flags & (LEDGER_COMPLETED | LEDGER_DEAD_LETTERED)) != 0)
+        (entry->flags & (LEDGER_COMPLETED | LEDGER_DEAD_LETTERED)) != 0 ||
+        !recorder_counts(recorder, entry->intended_ns))
         return;
     bool goes_on = fate == OPEN_GOES_ON || pending || waited_ns < traffic->serving.thresholds.min_length_ns;
     latency_open(censoring, LATENCY_COMPLETION, goes_on, waited_ns);

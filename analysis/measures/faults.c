@@ -5,6 +5,7 @@
  * queue, and, for outages of publishing, a fault of a consumer. */
 #include "analysis/measures/censoring.h"
 #include "models/base/check.h"
+#include "sim/scenario/zones.h"
 
 /* Whether a fault of an actor, or of the link between two actors, can disturb this queue: that of a client only the
  * queues that it uses. */
@@ -113,6 +114,8 @@ static void faults_count(struct recorder *recorder, const struct history_event *
             (struct fault_target){.actor = MIN(target.actor, target.other), .other = MAX(target.actor, target.other)};
     if (begins && !fault_hits_every_link(fault))
         timeline_target(recorder->timeline, event->fault, target);
+    if (begins && (recorder->in_system > 0 || fault_crashes_producer(fault))) /* a dead producer has no jobs to meet */
+        timeline_job_met(recorder->timeline);
     if (fault_effects(fault) & FAULT_CRASHES)
         recorder->down[event->actor] = begins;
 }

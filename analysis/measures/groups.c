@@ -135,8 +135,9 @@ void groups_message_open(const struct recorder *recorder, const struct producer_
     static const uint32_t arrived[] = {LEDGER_ACKNOWLEDGED | LEDGER_NO_CONFIRM, LEDGER_DELIVERED, LEDGER_COMPLETED};
     bool unanswered = (entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED)) == 0 &&
                       entry->waits_since_ns[SIDE_PUBLISH] != NS_NEVER;
-    for (uint32_t i = 0; i < record->tally_count && recorder_counts(recorder, entry->intended_ns); i++)
-        for (int kind = 0; kind <= LATENCY_COMPLETION; kind++) {
+    int last_kind = recorder_counts(recorder, entry->intended_ns) ? LATENCY_COMPLETION : LATENCY_CONFIRM;
+    for (uint32_t i = 0; i < record->tally_count && recorder_counts_publish(recorder, entry->intended_ns); i++)
+        for (int kind = 0; kind <= last_kind; kind++) {
             struct group_latency *latency = &recorder->groups->tallies[record->tallies[i]].latency[kind];
             if ((entry->flags & arrived[kind]) != 0)
                 continue;

@@ -130,9 +130,22 @@ double measured_backlog(const struct measured_run *run)
     return (double)run->traffic->backlog_max;
 }
 
+/* The backlog of a delivery warm-up is intended, so the statistics of the length begin anew after it. */
+static void queue_length_forget(struct queue_length *queue, int64_t until_ns)
+{
+    queue->ready_integral = queue->held_integral = 0;
+    queue->since_ns = until_ns;
+    queue->backlog_max = queue->unacked_max = 0;
+    queue->held_max = queue->held;
+    queue->ready_max = queue->ready;
+}
+
 void queue_length_set(struct recorder *recorder, struct queue_length *queue, int64_t now_ns, uint64_t ready,
                       uint64_t unacked, uint64_t held)
 {
+    const struct scenario *scenario = recorder->scenario;
+    if (scenario->delivery_warm_up_ns > 0 && queue->since_ns < scenario->warm_up_ns)
+        queue_length_forget(queue, MIN(now_ns, scenario->warm_up_ns));
     queue->ready_integral += (int128)queue->ready * (now_ns - queue->since_ns);
     queue->held_integral += (int128)queue->held * (now_ns - queue->since_ns);
     queue->since_ns = now_ns;

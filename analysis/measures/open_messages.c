@@ -28,12 +28,12 @@ struct open_messages {
 /* A request that is unanswered at the end of the run has failed. */
 static void open_request(const struct open_messages *open, uint64_t sequence, const struct ledger_entry *entry)
 {
-    if (!recorder_counts(open->recorder, entry->intended_ns))
+    if (!recorder_counts_publish(open->recorder, entry->intended_ns))
         return;
     if ((entry->flags & (LEDGER_ACKNOWLEDGED | LEDGER_REJECTED | LEDGER_NO_CONFIRM)) == 0 &&
         !record_is_of_stage(open->record))
         availability_failure(open->record->traffic->publish, entry->intended_ns);
-    if ((entry->flags & LEDGER_DELIVERED) != 0)
+    if ((entry->flags & LEDGER_DELIVERED) != 0 || !recorder_counts(open->recorder, entry->intended_ns))
         return;
     availability_failure(open->record->traffic->delivery, entry->intended_ns);
     if (open->recorder->pipeline != NULL &&

@@ -53,7 +53,7 @@ int64_t periods_in_load_ns(const struct recorder *recorder, const GArray *period
 
 double load_share_without(const struct recorder *recorder, int64_t down_ns)
 {
-    int64_t load_ns = load_end_ns(recorder) - recorder->scenario->warm_up_ns;
+    int64_t load_ns = load_end_ns(recorder) - scenario_publish_warm_up_ns(recorder->scenario);
     return ratio((double)MAX(0, load_ns - down_ns), (double)load_ns);
 }
 

@@ -112,7 +112,7 @@ static void down_set(struct recorder *recorder, int64_t now_ns, uint32_t queue, 
     struct queue_watch *watch = &recorder->watches[queue];
     if (down == watch->down)
         return;
-    struct down_period period = {queue, MAX(watch->down_since_ns, recorder->scenario->warm_up_ns),
+    struct down_period period = {queue, MAX(watch->down_since_ns, scenario_publish_warm_up_ns(recorder->scenario)),
                                  MIN(now_ns, recorder->scenario->duration_ns)};
     bool served = service_confirms_anyway(recorder, queue);
     bool was_startup = watch->startup.end_ns == now_ns && now_ns <= recorder->scenario->deadline_ns;

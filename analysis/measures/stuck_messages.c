@@ -91,6 +91,7 @@ static void standstill_judge(const struct recorder *recorder, struct queue_traff
 static void stuck_count(struct recorder *recorder, struct queue_traffic *traffic, const struct job_delivery *delivery,
                         struct time_span wait)
 {
+    wait.start_ns = MAX(wait.start_ns, recorder->scenario->warm_up_ns);
     if (span_ns(wait) <= recorder->scenario->deadline_ns)
         return;
     struct job_task *first = delivery->task - delivery->task->branch->group;

@@ -31,6 +31,7 @@ struct fault_span {     /* from its begin at the first target to its end at the 
     uint32_t fault;
     uint32_t holding; /* bit per queue, modulo 32: it was struck while a consumer held a confirmed message */
     int64_t begin_ns, end_ns;
+    uint32_t met_job; /* 1: a job was waiting or came due while this was the latest fault, and any was active */
     uint32_t target_count;
     struct fault_target targets[SPAN_TARGETS]; /* the first ones */
 };
@@ -50,6 +51,8 @@ void timeline_fault(struct timeline *timeline, int64_t now_ns, uint32_t fault, b
 void timeline_target(struct timeline *timeline, uint32_t fault, struct fault_target target);
 /* The fault has struck this queue while a consumer had yet to acknowledge a confirmed message. */
 void timeline_holding(struct timeline *timeline, uint32_t fault, uint32_t queue);
+/* A job is in the system during a fault. */
+void timeline_job_met(struct timeline *timeline);
 /* Returns all rows (struct timeline_row), including the open window, and all spans (struct fault_span). Free both with
  * g_array_unref(). */
 void timeline_end(struct timeline *timeline, int64_t now_ns, GArray **ret_rows, GArray **ret_spans);

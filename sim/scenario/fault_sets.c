@@ -9,6 +9,9 @@
 #include "sim/scenario/resets.h"
 #include "sim/scenario/stored_tree.h"
 
+/* The keys of a scenario that a set can override while it is selected. */
+static const char *const overriding_keys[] = {"expect", "warm-up", "delivery-warm-up", "duration", "drain", NULL};
+
 const char *point_fault_set(const struct scenario *point)
 {
     bool named = point->varied_count == 1 && g_str_equal(point->varied->path, "faults") && *point->varied->value != '[';
@@ -23,6 +26,15 @@ void fault_sets_normalize(struct tree_node *root)
             continue;
         struct tree_node *faults = tree_copy(tree_value_at(sets, i));
         tree_put(tree_open(sets, tree_name_at(sets, i)), "faults", faults);
+    }
+}
+
+void fault_sets_override(struct tree_node *fault_sets, const char *const *sets)
+{
+    for (uint32_t i = 0; sets && sets[i]; i++) {
+        g_autofree char *key = g_strndup(sets[i], strcspn(sets[i], ".="));
+        for (guint at = 0; at < tree_count(fault_sets) && g_strv_contains(overriding_keys, key); at++)
+            set_lay_over(tree_value_at(fault_sets, at), sets[i], i + 1);
     }
 }
 
@@ -45,6 +57,23 @@ static void unknown_set_report(struct loading *loading, const struct tree_node *
 
 /* ---- one set ---- */
 
+/* The preparation comes first. A value that is no list stays as it is, for the loader to report. */
+static struct tree_node *set_faults(const struct tree_node *set)
+{
+    const struct tree_node *faults = tree_get(set, "faults"), *preparation = tree_get(set, "prepare");
+    if (!preparation || faults->kind != TREE_LIST)
+        return tree_copy(faults);
+    struct tree_node *all = tree_copy(preparation);
+    for (guint i = 0; all->kind == TREE_LIST && i < faults->items->len; i++)
+        g_ptr_array_add(all->items, tree_copy(faults->items->pdata[i]));
+    return all;
+}
+
+bool fault_set_is_selected(const struct tree_node *root)
+{
+    return tree_get(tree_get(root, "fault-sets"), stored_tree_text(root, "faults")) != NULL;
+}
+
 struct tree_node *fault_set_apply(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *sets = tree_get(root, "fault-sets"), *name = tree_get(root, "faults");
@@ -56,12 +85,13 @@ struct tree_node *fault_set_apply(struct loading *loading, const struct tree_nod
     struct tree_node *overlay = tree_collection(TREE_MAP, root->at);
     if (selects && !set && !none)
         unknown_set_report(loading, name, sets, NULL);
-    if (tree_get(set, "expect"))
-        tree_put(overlay, "expect", tree_copy(tree_get(set, "expect")));
+    for (const char *const *key = overriding_keys; *key; key++)
+        if (tree_get(set, *key))
+            tree_put(overlay, *key, tree_copy(tree_get(set, *key)));
     struct tree_node *plain = overlay_laid(root, overlay);
     tree_free(overlay);
     if (tree_get(set, "faults"))
-        tree_put(plain, "faults", tree_copy(tree_get(set, "faults")));
+        tree_put(plain, "faults", set_faults(set));
     else if (selects)
         tree_remove(plain, "faults");
     tree_remove(plain, "fault-sets");
@@ -73,16 +103,18 @@ struct tree_node *fault_set_apply(struct loading *loading, const struct tree_nod
 
 static bool set_is_well_formed(struct loading *loading, const struct tree_node *name, const struct tree_node *set)
 {
-    guint known = (guint)(!!tree_get(set, "faults") + !!tree_get(set, "description") + !!tree_get(set, "expect"));
+    guint known = (guint)(!!tree_get(set, "faults") + !!tree_get(set, "description") + !!tree_get(set, "prepare"));
+    for (const char *const *key = overriding_keys; *key; key++)
+        known += tree_get(set, *key) != NULL;
     bool none = g_str_equal(name->text, FAULT_SET_NONE);
-    if (g_str_equal(name->text, FAULT_SETS_STANDARD) || (none && tree_get(set, "faults")))
+    if (g_str_equal(name->text, FAULT_SETS_STANDARD) || (none && (tree_get(set, "faults") || tree_get(set, "prepare"))))
         problem_add(&loading->problems, name->at, "the name '%s' is reserved: choose another one", name->text);
     else if (!g_ascii_isalpha(*name->text))
         problem_add(&loading->problems, name->at, "the name of a fault set must begin with a letter");
     else if (known < tree_count(set) || known == 0 || (!none && !tree_get(set, "faults")))
-        problem_add(
-            &loading->problems, set->at,
-            "a fault set is a list of faults, or a mapping with 'faults' and optionally 'description' and 'expect'");
+        problem_add(&loading->problems, set->at,
+                    "a fault set is a list of faults, or a mapping with 'faults' and optionally 'description', "
+                    "'prepare', 'expect', 'duration', 'warm-up', 'delivery-warm-up' and 'drain'");
     else
         return bind_name_check(loading, name->at, "fault set", name->text);
     return false;
@@ -137,23 +169,39 @@ void faults_remove(struct tree_node *root)
         fault_keys_remove(tree_value_at(variants, i));
 }
 
-/* `chosen` maps each name to its template, or to a text if the scenario has the set. The scenario's own set wins. */
-static void set_choose(struct tree_node *chosen, const struct tree_node *own, const char *name,
-                       const struct tree_node *templates)
+/* The places of a set from another file would point into the wrong one.
+ * NOLINTNEXTLINE(misc-no-recursion): the parser limits the depth */
+static struct tree_node *without_places(struct tree_node *node)
 {
-    bool is_own = g_str_equal(name, FAULT_SET_NONE) || tree_get(own, name);
-    tree_put(chosen, name, is_own ? tree_text("", chosen->at) : tree_copy(tree_get(templates, name)));
+    node->at = (struct place){0};
+    for (guint i = 0; node->kind != TREE_TEXT && i < node->items->len; i++)
+        without_places(node->items->pdata[i]);
+    return node;
 }
 
-static void word_choose(struct loading *loading, struct tree_node *chosen, const struct tree_node *own, char *word,
+/* Copies the set into the scenario, so that nothing later depends on where it was defined. If two sets have the same
+ * name, the scenario's own wins, and then the earlier one. */
+static void row_add(struct tree_node *root, struct tree_node *rows, const char *name, const char *origin,
+                    const struct tree_node *templates)
+{
+    bool is_known = g_str_equal(name, FAULT_SET_NONE) || tree_get(tree_get(root, "fault-sets"), name);
+    if (!is_known)
+        tree_put(tree_open(root, "fault-sets"), name, without_places(tree_copy(tree_get(templates, name))));
+    if (!tree_get(rows, name) || !g_str_equal(origin, FAULT_ROW_OF_FILE))
+        tree_put(rows, name, tree_text(is_known ? "" : origin, rows->at));
+}
+
+static void word_choose(struct loading *loading, struct tree_node *root, struct tree_node *rows, char *word,
                         const char *standard)
 {
     bool is_file = strchr(word, '.') != NULL, whole = is_file || g_str_equal(word, FAULT_SETS_STANDARD);
     struct tree_node *templates = fault_templates_read(loading, is_file ? word : standard);
+    const struct tree_node *own = tree_get(root, "fault-sets");
+    fault_sets_override(templates, loading->problems.sets);
     for (guint i = 0; whole && i < tree_count(templates); i++)
-        set_choose(chosen, own, tree_name_at(templates, i), templates);
-    if (!whole && (tree_get(own, word) || tree_get(templates, word) || tree_get(chosen, word)))
-        set_choose(chosen, own, word, tree_get(chosen, word) ? chosen : templates);
+        row_add(root, rows, tree_name_at(templates, i), FAULT_ROW_OF_FILE, templates);
+    if (!whole && (tree_get(own, word) || tree_get(templates, word) || tree_get(rows, word)))
+        row_add(root, rows, word, "", templates);
     else if (!whole)
         unknown_set_report(loading, &(struct tree_node){.text = word}, own, templates);
     tree_free(templates);
@@ -172,9 +220,9 @@ void fault_sets_select(struct loading *loading, struct tree_node *root, const st
         problem_add(&loading->problems, horizon->at, "--faults compares ordinary runs: remove 'horizon'");
     struct tree_node *chosen = tree_collection(TREE_MAP, (struct place){0});
     g_auto(GStrv) words = g_strsplit(*selection->faults ? selection->faults : " ", ",", -1);
-    set_choose(chosen, NULL, FAULT_SET_NONE, NULL);
+    row_add(root, chosen, FAULT_SET_NONE, "", NULL);
     for (char **word = words; *word; word++)
-        word_choose(loading, chosen, tree_get(root, "fault-sets"), g_strstrip(*word), selection->standard);
+        word_choose(loading, root, chosen, g_strstrip(*word), selection->standard);
     if (!problems_any(&loading->problems) && fault_templates_fit(loading, root, chosen, sets)) {
         struct tree_node *axis = tree_collection(TREE_LIST, chosen->at);
         for (guint i = 0; i < tree_count(chosen); i++)

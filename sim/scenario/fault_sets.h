@@ -16,8 +16,11 @@ const char *point_fault_set(const struct scenario *point);
 
 /* Turns each set that is only a list into a mapping. `root` may be NULL. */
 void fault_sets_normalize(struct tree_node *root);
-/* A copy with the faults and expectations of the selected set, and without the keys that only concern a whole file.
- * NULL: it would be the same. */
+/* Applies each --set to the sets that override its key, so that the command line has the last word. */
+void fault_sets_override(struct tree_node *fault_sets, const char *const *sets);
+bool fault_set_is_selected(const struct tree_node *root);
+/* A copy with the preparation, faults, window and expectations of the selected set, and without the keys that only
+ * concern a whole file. NULL: it would be the same. */
 struct tree_node *fault_set_apply(struct loading *loading, const struct tree_node *root);
 /* Reports the sets that suit neither the scenario nor any variant. */
 void fault_sets_check(struct loading *loading, const struct tree_node *root, const struct tree_node *variants);

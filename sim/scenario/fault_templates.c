@@ -6,25 +6,24 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/fault_sets.h"
-#include "sim/scenario/file_variant.h"
+#include "sim/scenario/fault_window.h"
 #include "sim/scenario/path.h"
 #include "sim/scenario/source.h"
 #include "sim/scenario/stored_tree.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
+#include "sim/scenario/zones.h"
 
-enum {
-    MESSAGES_PER_UNIT = 20, /* the unit is long enough for this many messages, */
-    JOBS_PER_UNIT = 5,      /* and for this many jobs in a row */
-    RUN_UNITS = 4,          /* the faults end after about half of a run, which leaves time to recover */
-};
-#define UNIT_MAX_NS (86400 * NS_PER_S)
+#define TIME_PATTERN "\\b(\\d{1,4}(\\.\\d+)?)[Tt]\\b"
+#define ZONE_PATTERN "\\$zone\\b"
+#define TARGET_PATTERN "\\$(leader|follower|replicas|zone|producers|consumers|stallable)\\b"
 
 struct fit {
-    int64_t unit_ns, start_ns, duration_ns, drain_ns; /* the longest of any variant */
-    int64_t load_ns;                                  /* the shortest time for which a variant has messages */
-    struct tree_node *targets;                        /* maps each placeholder to a list */
-    bool delays;                                      /* the time that is being filled in counts from `start_ns` */
+    GPtrArray *variants;       /* struct scenario, without faults */
+    struct tree_node *example; /* the tree of the variant that gives the targets */
+    struct fault_timing timing;
+    struct tree_node *targets; /* maps each placeholder to a list */
+    bool delays;               /* the time that is being filled in counts from the start of `timing` */
 };
 
 struct tree_node *fault_templates_read(struct loading *loading, const char *file)
@@ -51,63 +50,35 @@ struct tree_node *fault_templates_read(struct loading *loading, const char *file
     return sets;
 }
 
-/* ---- the unit of time ---- */
-
-/* Without a detector, nothing happens however long a fault lasts. */
-static int64_t detection_ns(const struct detector_config *detector)
+/* NOLINTNEXTLINE(misc-no-recursion): the parser limits the depth */
+static bool node_matches(const struct tree_node *node, const GRegex *regex)
 {
-    return detector_watches(detector) ? detector_slowest_ns(detector) : 0;
+    if (node->kind == TREE_TEXT)
+        return g_regex_match(regex, node->text, 0, NULL);
+    for (guint i = 0; i < node->items->len; i++)
+        if (node_matches(node->items->pdata[i], regex))
+            return true;
+    return false;
 }
 
-/* A client notices the silence, and may then try the failed node once more. */
-static int64_t reconnection_ns(const struct scenario *scenario, const struct scenario_access *access,
-                               int64_t connect_ns)
+/* Whether the set has such a placeholder. Its description can say anything. */
+static bool set_uses(const struct tree_node *set, const char *pattern)
 {
-    return ns_later(detection_ns(access->has_detector ? &access->detector : &scenario->client_detector), connect_ns);
+    g_autoptr(GRegex) regex = g_regex_new(pattern, 0, 0, NULL);
+    for (guint i = 0; i < tree_count(set); i++)
+        if (!g_str_equal(tree_name_at(set, i), "description") && node_matches(tree_value_at(set, i), regex))
+            return true;
+    return false;
 }
 
-/* The nodes elect a leader while the clients wait for their own timeouts. */
-static int64_t failover_ns(const struct scenario *scenario)
+static bool set_is_template(const struct tree_node *set)
 {
-    int64_t ns = 0, election_ns = 0;
-    for (uint32_t i = 0; i < scenario->queue_count; i++)
-        election_ns = MAX(election_ns, variate_at(&scenario->queues[i].on_suspect, UINT64_MAX));
-    for (uint32_t i = 0; i < scenario_detector_count(scenario); i++)
-        ns = MAX(ns, ns_later(detection_ns(scenario_detector(scenario, i)), election_ns));
-    for (uint32_t i = 0; i < scenario->producer_count; i++)
-        ns = MAX(ns,
-                 reconnection_ns(scenario, &scenario->producers[i].access, scenario->producers[i].connect_timeout_ns));
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        ns = MAX(ns,
-                 reconnection_ns(scenario, &scenario->consumers[i].access, scenario->consumers[i].connect_timeout_ns));
-    return ns_later(ns, ns_later(variate_mean(&scenario->boot_time), NS_PER_S));
+    return set_uses(set, TIME_PATTERN "|" TARGET_PATTERN);
 }
 
-static void fit_widen(struct fit *fit, const struct scenario *scenario)
+static bool set_needs_catch_up(const struct tree_node *set)
 {
-    double per_ns = 0, load_ns = 0, unit_ns = (double)failover_ns(scenario);
-    for (uint32_t i = 0; i < scenario->producer_count; i++) {
-        const struct scenario_producer *producer = &scenario->producers[i];
-        double interval_ns = (double)variate_mean(&producer->interval);
-        if (producer->stage != 0)
-            continue;
-        per_ns += producer->count / fmax(interval_ns, 1);
-        if (producer->trace_count > 0)
-            load_ns = fmax(load_ns, (double)producer->trace_ns[producer->trace_count - 1]);
-        else
-            load_ns = fmax(load_ns, producer->messages > 0 ? (double)producer->messages * interval_ns : INFINITY);
-        if (producer->job.sets_service)
-            unit_ns = fmax(unit_ns, JOBS_PER_UNIT * (double)variate_mean(&producer->job.service));
-    }
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        unit_ns = fmax(unit_ns, JOBS_PER_UNIT * (double)variate_mean(&scenario->consumers[i].service));
-    unit_ns = fmax(unit_ns, 2 * scenario->node_count * (double)variate_mean(&scenario->boot_time)); /* for `in-turn` */
-    unit_ns = fmin(fmax(unit_ns, MESSAGES_PER_UNIT / per_ns), UNIT_MAX_NS);
-    fit->unit_ns = MAX(fit->unit_ns, (int64_t)ceil(unit_ns / NS_PER_S) * NS_PER_S);
-    fit->load_ns = load_ns < (double)fit->load_ns ? (int64_t)load_ns : fit->load_ns;
-    fit->start_ns = MAX(fit->start_ns, scenario->warm_up_ns);
-    fit->duration_ns = MAX(fit->duration_ns, scenario->duration_ns);
-    fit->drain_ns = MAX(fit->drain_ns, scenario->drain_ns);
+    return tree_get(set, "prepare") != NULL && tree_get(set, "delivery-warm-up") == NULL;
 }
 
 /* ---- the targets ---- */
@@ -120,15 +91,70 @@ static void target_add(struct tree_node *targets, const char *placeholder, const
     g_ptr_array_add(tree_get(targets, placeholder)->items, tree_text(text, targets->at));
 }
 
-static uint32_t target_queue(const struct scenario *scenario)
+static bool has_ttl_within(const struct scenario *scenario, uint32_t queue, int64_t wait_ns)
 {
-    return scenario->producers[0].queue < scenario->queue_count ? scenario->producers[0].queue : 0;
+    const struct queue_rules *rules = &scenario->queues[queue].rules;
+    bool expires = rules->has_ttl && rules->ttl_ns <= wait_ns;
+    for (uint32_t i = 0; i < scenario->producer_count; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        expires |= producer->has_ttl && producer->ttl_ns <= wait_ns && scenario_producer_enters(producer, queue);
+    }
+    return expires;
 }
 
-static struct tree_node *targets_of(const struct scenario *scenario)
+/* A limit of 0 is none. */
+static bool reaches(double amount, double limit)
+{
+    return limit > 0 && amount >= limit;
+}
+
+/* Whether a stall in this period would run into a limit, and so drop, reject or repeat messages by itself. Without
+ * acks, the backlog would leave the broker, and be lost with a connection. */
+static bool stall_does_harm(const struct scenario *scenario, const struct scenario_consumer *consumer,
+                            struct load_period period)
+{
+    const struct scenario_queue *queue = &scenario->queues[consumer->queue];
+    const struct queue_rules *rules = &queue->rules;
+    uint32_t size_bytes = rules->memory_bytes;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        size_bytes = MAX(size_bytes, scenario->producers[i].size_bytes);
+    double wait_ns = (double)(period.until_ns - period.from_ns), spread = 2; /* of random arrivals */
+    double messages = spread * wait_ns * offered_to_queue(scenario, consumer->queue, period);
+    double bytes = messages * size_bytes, all_bytes = spread * wait_ns * offered_rate(scenario, period) * size_bytes;
+    bool times_out = reaches(wait_ns, (double)rules->consumer_timeout_ns) ||
+                     reaches(wait_ns, (double)consumer->job_timeout_ns) ||
+                     (queue->is_log && reaches(wait_ns, (double)consumer->member.poll_ns));
+    bool expires =
+        has_ttl_within(scenario, consumer->queue, (int64_t)wait_ns) || reaches(wait_ns, (double)queue->retention_ns);
+    bool overflows = (rules->has_max_length && messages >= (double)rules->max_length) ||
+                     (rules->has_max_bytes && bytes >= (double)rules->max_bytes) ||
+                     reaches(bytes, (double)queue->retention_bytes);
+    bool alarms = reaches(all_bytes, (double)scenario->alarms.memory_bytes) ||
+                  reaches(all_bytes, (double)scenario->alarms.disk_bytes);
+    return times_out || expires || overflows || alarms || (consumer->auto_ack && !queue->is_log);
+}
+
+static bool is_stallable(const struct fit *fit, const char *name)
+{
+    for (guint i = 0; i < fit->variants->len; i++) {
+        const struct scenario *scenario = fit->variants->pdata[i];
+        for (uint32_t group = 0; group < scenario->consumer_count; group++)
+            if (g_str_equal(scenario->consumers[group].name, name) &&
+                stall_does_harm(scenario, &scenario->consumers[group], fault_timing_faults(fit->timing)))
+                return false;
+    }
+    return true;
+}
+
+static const struct scenario_queue *target_queue(const struct fit *fit, const struct scenario *scenario)
+{
+    return &scenario->queues[offered_busiest_queue(scenario, fault_timing_faults(fit->timing))];
+}
+
+static struct tree_node *targets_of(const struct fit *fit, const struct scenario *scenario)
 {
     struct tree_node *targets = tree_collection(TREE_MAP, (struct place){0});
-    const struct scenario_queue *queue = &scenario->queues[target_queue(scenario)];
+    const struct scenario_queue *queue = target_queue(fit, scenario);
     node_set others = queue->replicas & ~node_bit(queue->first);
     target_add(targets, "$leader", "leader of ", queue->name);
     target_add(targets, "$replicas", "", scenario->nodes[queue->first].name);
@@ -138,43 +164,80 @@ static struct tree_node *targets_of(const struct scenario *scenario)
         target_add(targets, "$follower", "", scenario->nodes[nodes_first(others)].name);
     else /* the loader then says why there is none */
         target_add(targets, "$follower", "random followers of ", queue->name);
+    const struct zones *zones = scenario->zones; /* without any, the loader says how to add them */
+    target_add(targets, "$zone", "zone ", zones != NULL ? zones->names[zones->of_node[queue->first]] : "a");
     tree_put(targets, "$consumers", tree_collection(TREE_LIST, targets->at));
+    tree_put(targets, "$stallable", tree_collection(TREE_LIST, targets->at));
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         if (scenario->producers[i].stage == 0)
             target_add(targets, "$producers", "producer ", scenario->producers[i].name);
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
         target_add(targets, "$consumers", "consumer ", scenario->consumers[i].name);
+        if (is_stallable(fit, scenario->consumers[i].name))
+            target_add(targets, "$stallable", "consumer ", scenario->consumers[i].name);
+    }
     return targets;
+}
+
+/* ---- the variants ---- */
+
+static void scenario_release(void *scenario)
+{
+    scenario_free(scenario);
+}
+
+static void tree_release(void *tree)
+{
+    tree_free(tree);
+}
+
+/* Without their faults and fault sets. A variant that cannot be merged is NULL. */
+static GPtrArray *variant_trees(const struct loading *loading, const struct tree_node *root, const char *const *sets)
+{
+    GPtrArray *trees = g_ptr_array_new_with_free_func(tree_release);
+    struct loading quiet = {0};
+    problems_init(&quiet.problems, loading->problems.file);
+    struct tree_node *base = tree_copy(root);
+    faults_remove(base);
+    tree_remove(base, "fault-sets");
+    struct tree_node *variants = tree_take(base, "variants");
+    for (guint i = 0; i < tree_count(variants); i++)
+        g_ptr_array_add(trees, variant_merge(&quiet, base, tree_key(variants, tree_name_at(variants, i)),
+                                             tree_value_at(variants, i), sets));
+    if (trees->len == 0)
+        g_ptr_array_add(trees, tree_copy(base));
+    tree_free(variants);
+    tree_free(base);
+    problems_clear(&quiet.problems);
+    return trees;
 }
 
 /* The targets come from the last variant that replicates their queue. False: a variant is invalid. */
 static bool fit_find(struct fit *fit, const struct loading *loading, const struct tree_node *root,
                      const char *const *sets)
 {
-    struct loading quiet = {0};
-    problems_init(&quiet.problems, loading->problems.file);
-    struct tree_node *base = tree_copy(root), *variants = tree_take(base, "variants");
-    bool valid = true;
-    for (guint i = 0; valid && i < MAX(tree_count(variants), 1); i++) {
-        struct tree_node *tree = tree_count(variants) == 0
-                                     ? tree_copy(base)
-                                     : variant_merge(&quiet, base, tree_key(variants, tree_name_at(variants, i)),
-                                                     tree_value_at(variants, i), sets);
-        struct scenario *scenario = tree ? scenario_try(loading, tree, NULL) : NULL;
-        tree_free(tree);
-        valid = scenario != NULL;
-        if (valid)
-            fit_widen(fit, scenario);
-        if (valid && (!fit->targets || scenario->queues[target_queue(scenario)].replication != REPLICATION_NONE)) {
-            tree_free(fit->targets);
-            fit->targets = targets_of(scenario);
-        }
-        g_clear_pointer(&scenario, scenario_free);
+    g_autoptr(GPtrArray) trees = variant_trees(loading, root, sets);
+    fit->variants = g_ptr_array_new_with_free_func(scenario_release);
+    for (guint i = 0; i < trees->len; i++) {
+        struct scenario *scenario = trees->pdata[i] ? scenario_try(loading, trees->pdata[i], NULL) : NULL;
+        if (!scenario)
+            return false;
+        g_ptr_array_add(fit->variants, scenario);
     }
-    tree_free(variants);
-    tree_free(base);
-    problems_clear(&quiet.problems);
-    return valid;
+    fit->timing = fault_timing_fit(fit->variants);
+    guint example = trees->len - 1;
+    while (example > 0 && target_queue(fit, fit->variants->pdata[example])->replication == REPLICATION_NONE)
+        example--;
+    fit->example = tree_copy(trees->pdata[example]);
+    fit->targets = targets_of(fit, fit->variants->pdata[example]);
+    return true;
+}
+
+static void fit_clear(struct fit *fit)
+{
+    g_ptr_array_unref(fit->variants);
+    tree_free(fit->example);
+    tree_free(fit->targets);
 }
 
 /* ---- filling in ---- */
@@ -183,15 +246,15 @@ static gboolean time_fill(const GMatchInfo *match, GString *text, gpointer conte
 {
     const struct fit *fit = context;
     g_autofree char *factor = g_match_info_fetch(match, 1);
-    int64_t ns = llround(g_ascii_strtod(factor, NULL) * (double)fit->unit_ns / NS_PER_MS) * NS_PER_MS;
-    g_autofree char *time = duration_text(ns_later(ns, fit->delays ? fit->start_ns : 0));
+    int64_t ns = llround(g_ascii_strtod(factor, NULL) * (double)fit->timing.unit_ns / NS_PER_MS) * NS_PER_MS;
+    g_autofree char *time = duration_text(ns_later(ns, fit->delays ? fit->timing.start_ns : 0));
     g_string_append(text, time);
     return FALSE;
 }
 
 static struct tree_node *text_fill(const struct fit *fit, const char *text)
 {
-    g_autoptr(GRegex) times = g_regex_new("\\b(\\d{1,4}(\\.\\d+)?)[Tt]\\b", 0, 0, NULL);
+    g_autoptr(GRegex) times = g_regex_new(TIME_PATTERN, 0, 0, NULL);
     g_autofree char *timed = g_regex_replace_eval(times, text, -1, 0, 0, time_fill, (gpointer)fit, NULL);
     g_autoptr(GString) filled = g_string_new(timed);
     for (guint i = 0; i < tree_count(fit->targets); i++) {
@@ -233,7 +296,7 @@ static struct tree_node *node_fill(struct fit fit, const struct tree_node *node)
         for (guint at = 0; at < (slot ? targets->len : 1); at++) {
             struct fit own = fit;
             if (slot) {
-                own.start_ns += in_turn ? fit.unit_ns / NS_PER_MS * at / targets->len * NS_PER_MS : 0;
+                own.timing.start_ns += in_turn ? fit.timing.unit_ns / NS_PER_MS * at / targets->len * NS_PER_MS : 0;
                 g_free(slot->text);
                 slot->text = g_strdup(((const struct tree_node *)targets->pdata[at])->text);
             }
@@ -244,57 +307,173 @@ static struct tree_node *node_fill(struct fit fit, const struct tree_node *node)
     return filled;
 }
 
-/* NOLINTNEXTLINE(misc-no-recursion): a variant has no variants */
-static void runs_lengthen(const struct fit *fit, struct tree_node *root)
+/* ---- the window ---- */
+
+static void time_default(struct tree_node *map, const char *key, int64_t ns)
 {
-    int64_t needed_ns = RUN_UNITS * fit->unit_ns;
-    g_autofree char *duration = duration_text(MAX(fit->duration_ns, ns_later(fit->start_ns, needed_ns)));
-    g_autofree char *drain = duration_text(MAX(fit->drain_ns, needed_ns));
-    tree_put(root, "duration", tree_text(duration, root->at));
-    tree_put(tree_open(root, "drain"), "for", tree_text(drain, root->at));
-    for (guint i = 0; i < tree_count(tree_get(root, "variants")); i++) {
-        struct tree_node *variant = tree_entry(root, "variants", i);
-        if (file_variant_file(variant))
-            runs_lengthen(fit, variant);
-        else
-            tree_remove(variant, "duration");
-    }
+    g_autofree char *text = duration_text(ns);
+    if (!tree_get(map, key))
+        tree_put(map, key, tree_text(text, map->at));
 }
 
-static void fit_apply(const struct fit *fit, struct tree_node *root, const struct tree_node *templates)
+/* What the set states itself stays. */
+static void window_write(struct tree_node *set, struct fault_window window)
 {
-    struct tree_node *generated = tree_open(root, "generated");
-    g_autofree char *unit = duration_text(fit->unit_ns);
-    for (guint i = 0; i < tree_count(templates); i++) {
-        if (tree_value_at(templates, i)->kind != TREE_MAP)
-            continue;
-        tree_put(tree_open(root, "fault-sets"), tree_name_at(templates, i),
-                 node_fill(*fit, tree_value_at(templates, i)));
-        tree_put(tree_open(generated, "fault-sets"), tree_name_at(templates, i), tree_text(unit, root->at));
-    }
-    tree_put(generated, "leader", text_fill(fit, "$leader"));
-    runs_lengthen(fit, root);
+    time_default(set, "warm-up", window.from_ns);
+    time_default(set, "delivery-warm-up", window.delivery_from_ns - window.from_ns);
+    time_default(set, "duration", window.until_ns);
+    if (!tree_get(set, "drain") || tree_get(set, "drain")->kind == TREE_MAP)
+        time_default(tree_open(set, "drain"), "for", window.drain_ns);
 }
 
-bool fault_templates_fit(struct loading *loading, struct tree_node *root, const struct tree_node *templates,
-                         const char *const *sets)
+/* A set can state the start and the end of its window in T, which count from the start of `timing`. */
+static void window_fill(struct fit fit, struct tree_node *filled, const struct tree_node *set)
 {
-    bool any = false;
-    for (guint i = 0; i < tree_count(templates); i++)
-        any |= tree_value_at(templates, i)->kind == TREE_MAP;
-    if (!any)
-        return true;
-    struct fit fit = {.load_ns = NS_NEVER};
-    bool valid = fit_find(&fit, loading, root, sets);
-    int64_t faults_end_ns = ns_later(fit.start_ns, RUN_UNITS * fit.unit_ns / 2);
-    g_autofree char *needed = duration_text(faults_end_ns);
-    if (valid && fit.load_ns < faults_end_ns)
+    fit.delays = true;
+    for (const char *const *key = (const char *const[]){"warm-up", "duration", NULL}; *key; key++)
+        if (tree_get(set, *key))
+            tree_put(filled, *key, node_fill(fit, tree_get(set, *key)));
+}
+
+static void window_read(struct fault_window *window, const struct tree_node *set)
+{
+    if (tree_get(set, "warm-up"))
+        g_free(value_duration(stored_tree_text(set, "warm-up"), &window->from_ns));
+    if (tree_get(set, "duration"))
+        g_free(value_duration(stored_tree_text(set, "duration"), &window->until_ns));
+    window->delivery_from_ns = MAX(window->delivery_from_ns, window->from_ns);
+}
+
+/* NS_NEVER: only a run can tell. */
+static int64_t fault_last_end_ns(const struct scenario_fault *fault)
+{
+    bool lasts = fault->kind->ends_with != NULL;
+    if (fault->when.given || fault->kind->in_turn || (lasts && !fault->ends))
+        return NS_NEVER;
+    int64_t begin_ns = fault->recurring ? fault->until_ns : variate_at(&fault->at, UINT64_MAX);
+    return ns_later(begin_ns, lasts ? variate_at(&fault->length, UINT64_MAX) : 0);
+}
+
+/* An invalid preparation gets no room, because the loader will report it. */
+static void preparation_fit(struct loading *loading, const struct fit *fit, const struct tree_node *faults,
+                            struct fault_window *window)
+{
+    struct tree_node *tree = tree_copy(fit->example);
+    tree_put(tree, "faults", tree_copy(faults));
+    tree_remove(tree, "expect");
+    tree_remove(tree, "duration");
+    time_default(tree, "duration", window->until_ns);
+    struct scenario *scenario = scenario_try(loading, tree, NULL);
+    struct load_period period = {NS_NEVER, 0};
+    for (uint32_t i = 0; scenario != NULL && i < scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        period.from_ns = MIN(period.from_ns, fault->recurring ? fault->from_ns : variate_at(&fault->at, 0));
+        period.until_ns = MAX(period.until_ns, fault_last_end_ns(fault));
+    }
+    if (period.until_ns == NS_NEVER)
+        problem_add(&loading->problems, faults->at,
+                    "'prepare' must end at a known time: give each entry 'at', and 'for' or 'restart'. Or state the "
+                    "set's 'delivery-warm-up'");
+    else if (period.from_ns < period.until_ns)
+        fault_window_prepare(window, fit->variants, fit->timing, period);
+    g_clear_pointer(&scenario, scenario_free);
+    tree_free(tree);
+}
+
+/* ---- the sets ---- */
+
+static struct tree_node *set_fit(struct loading *loading, const struct fit *fit, const struct tree_node *set)
+{
+    struct tree_node *filled = set_is_template(set) ? node_fill(*fit, set) : tree_copy(set);
+    const struct tree_node *preparation = tree_get(filled, "prepare");
+    if (preparation && preparation->kind == TREE_LIST && preparation->items->len == 0)
+        tree_remove(filled, "prepare");
+    bool uses_unit = set_uses(set, TIME_PATTERN);
+    if (!uses_unit && !set_needs_catch_up(filled))
+        return filled;
+    struct fault_window window =
+        uses_unit ? fault_window_standard(fit->variants, fit->timing) : fault_window_written(fit->variants);
+    window_fill(*fit, filled, set);
+    window_read(&window, filled);
+    if (set_needs_catch_up(filled))
+        preparation_fit(loading, fit, tree_get(filled, "prepare"), &window);
+    window_write(filled, window);
+    return filled;
+}
+
+static void load_length_check(struct loading *loading, const struct fit *fit, const struct tree_node *root)
+{
+    int64_t needed_ns = fault_timing_faults(fit->timing).until_ns, offered_ns = NS_NEVER;
+    g_autofree char *needed = duration_text(needed_ns);
+    for (guint i = 0; i < fit->variants->len; i++)
+        offered_ns = MIN(offered_ns, offered_until_ns(fit->variants->pdata[i]));
+    if (offered_ns < needed_ns)
         problem_add(
             &loading->problems, tree_get(root, "producers")->at,
             "these faults need traffic for %s, but the producers stop earlier: give one a 'rate' without 'messages'",
             needed);
-    else if (valid)
-        fit_apply(&fit, root, templates);
-    tree_free(fit.targets);
+}
+
+static bool has_zones(const struct fit *fit)
+{
+    for (guint i = 0; i < fit->variants->len; i++)
+        if (((const struct scenario *)fit->variants->pdata[i])->zones != NULL)
+            return true;
+    return false;
+}
+
+/* Drops the rows that only come with a file and need zones. The row without faults is the baseline of the standard
+ * ones, so it gets their window. */
+static void rows_fit(struct loading *loading, const struct fit *fit, struct tree_node *root, struct tree_node *rows)
+{
+    struct tree_node *sets = tree_get(root, "fault-sets");
+    bool uses_unit = false;
+    for (guint i = tree_count(rows); i-- > 0;) {
+        g_autofree char *name = g_strdup(tree_name_at(rows, i));
+        bool is_optional = g_str_equal(tree_value_at(rows, i)->text, FAULT_ROW_OF_FILE);
+        if (is_optional && set_uses(tree_get(sets, name), ZONE_PATTERN) && !has_zones(fit)) {
+            tree_remove(sets, name);
+            tree_remove(rows, name);
+        }
+        uses_unit |= set_uses(tree_get(sets, name), TIME_PATTERN);
+    }
+    if (!uses_unit)
+        return;
+    load_length_check(loading, fit, root);
+    window_write(tree_open(sets, FAULT_SET_NONE), fault_window_standard(fit->variants, fit->timing));
+}
+
+static void sets_fit(struct loading *loading, const struct fit *fit, struct tree_node *root)
+{
+    struct tree_node *sets = tree_get(root, "fault-sets");
+    g_autofree char *unit = duration_text(fit->timing.unit_ns);
+    for (guint i = 0; i < tree_count(sets); i++) {
+        g_autofree char *name = g_strdup(tree_name_at(sets, i));
+        const struct tree_node *set = tree_value_at(sets, i);
+        if (set_is_template(set)) {
+            struct tree_node *generated = tree_open(root, "generated");
+            tree_put(tree_open(generated, "fault-sets"), name, tree_text(unit, root->at));
+            tree_put(generated, "leader", text_fill(fit, "$leader"));
+        }
+        tree_put(sets, name, set_fit(loading, fit, set));
+    }
+}
+
+bool fault_templates_fit(struct loading *loading, struct tree_node *root, struct tree_node *rows,
+                         const char *const *sets)
+{
+    const struct tree_node *written = tree_get(root, "fault-sets");
+    bool any = false;
+    for (guint i = 0; i < tree_count(written); i++)
+        any |= set_is_template(tree_value_at(written, i)) || set_needs_catch_up(tree_value_at(written, i));
+    if (!any)
+        return true;
+    struct fit fit = {0};
+    bool valid = fit_find(&fit, loading, root, sets);
+    if (valid) {
+        rows_fit(loading, &fit, root, rows);
+        sets_fit(loading, &fit, root);
+    }
+    fit_clear(&fit);
     return valid && !problems_any(&loading->problems);
 }

@@ -7,9 +7,14 @@
 
 /* The sets of a file, by name. NULL after a problem. */
 struct tree_node *fault_templates_read(struct loading *loading, const char *file);
-/* Adds each mapping among `templates` to the scenario's `fault-sets`, and lengthens its runs to hold them. All variants
- * get the same faults. False: there is a problem, or the loader will find one in a variant. */
-bool fault_templates_fit(struct loading *loading, struct tree_node *root, const struct tree_node *templates,
+
+/* The value of a row that is not selected by its name, but as a part of `standard` or of a file. */
+#define FAULT_ROW_OF_FILE "file"
+/* Fills in the placeholders of the scenario's `fault-sets`, and gives a set its window (fault_window.h) if it has times
+ * in T or a preparation. All variants get the same faults. `rows` maps the names that --faults selects to a text, or is
+ * NULL; it loses the rows of a file that need zones if there are none. False: there is a problem, or the loader will
+ * find one in a variant. */
+bool fault_templates_fit(struct loading *loading, struct tree_node *root, struct tree_node *rows,
                          const char *const *sets);
 
 #endif

@@ -60,6 +60,8 @@ static void contradictions_check(struct loading *loading, const struct tree_node
 {
     const struct scenario *scenario = loading->scenario;
     const struct tree_node *warm_up = tree_get(root, "warm-up"), *duration = tree_get(root, "duration");
+    if (scenario->delivery_warm_up_ns > 0)
+        warm_up = tree_get(root, "delivery-warm-up");
     if (scenario->warm_up_ns >= scenario->duration_ns)
         problem_add(&loading->problems, (warm_up ? warm_up : duration)->at,
                     "the warm-up must be shorter than 'duration'");
@@ -127,6 +129,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
         return;
     bind_fields(loading, IN_SCENARIO, root, loading->scenario);
     deadline_settle(loading->scenario);
+    loading->scenario->warm_up_ns = ns_later(loading->scenario->warm_up_ns, loading->scenario->delivery_warm_up_ns);
     name_read(loading, root);
     load_cluster(loading, root);
     load_zones(loading, root);
@@ -162,6 +165,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
 void scenario_read(struct loading *loading, const struct tree_node *written)
 {
     struct scenario *scenario = loading->scenario;
+    scenario->has_fault_set = fault_set_is_selected(written);
     struct tree_node *plain = fault_set_apply(loading, written);
     written = plain ? plain : written;
     struct tree_node *resolved = spellings_resolve(written, &loading->problems);

@@ -6,6 +6,7 @@
 
 #include "sim/scenario/designs.h"
 #include "sim/scenario/fault_sets.h"
+#include "sim/scenario/fault_templates.h"
 #include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/source.h"
@@ -71,6 +72,8 @@ static GPtrArray *attempt_load(struct attempt attempt, const char *bytes, gsize 
         designs_generate(loading, root, attempt.selection.replication);
     if (tree_count(root) > 0 && attempt.selection.faults && !problems_any(&loading->problems))
         fault_sets_select(loading, root, &attempt.selection, shared);
+    else if (tree_count(root) > 0 && !problems_any(&loading->problems))
+        fault_templates_fit(loading, root, NULL, shared);
     GPtrArray *scenarios = root ? scenarios_bind(loading, root, shared) : NULL;
     *ret_problems = scenarios ? problems_notes(&loading->problems) : problems_list(&loading->problems);
     tree_free(root);

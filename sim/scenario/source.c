@@ -75,10 +75,7 @@ struct tree_node *source_read_scoped(const char *bytes, gsize length, const char
         else if (!scope || !scope(context, root, i))
             set_lay(root, sets[i], i + 1, problems);
     fault_sets_normalize(root);
-    for (guint at = 0; at < tree_count(tree_get(root, "fault-sets")); at++)
-        for (uint32_t i = 0; sets && sets[i]; i++)
-            if (g_str_has_prefix(sets[i], "expect."))
-                set_lay_over(tree_entry(root, "fault-sets", at), sets[i], i + 1);
+    fault_sets_override(tree_get(root, "fault-sets"), sets);
     const struct tree_node *scale = tree_get(root, "scale");
     if (factor > 1 && scale && scale->kind == TREE_TEXT && !g_str_equal(scale->text, "1"))
         problem_add(problems, scale->at, "this scenario is already scaled by %u: scale the full one instead", factor);

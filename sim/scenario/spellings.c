@@ -189,15 +189,17 @@ static void expectations_join(struct tree_node *root)
 /* NOLINTNEXTLINE(misc-no-recursion): the parser limits the depth */
 void spellings_rename(struct tree_node *root, struct problems *problems)
 {
-    const struct tree_node *faults = tree_get(root, "faults");
     expectations_join(root);
     for (const struct spelling *row = spellings; row->place != IN_FAULT; row++) {
         g_autoptr(GPtrArray) maps = spelled_maps(root, row->place);
         for (guint i = 0; i < maps->len; i++)
             format_rename(maps->pdata[i], row->name, row->standard, problems);
     }
-    for (guint i = 0; faults && faults->kind == TREE_LIST && i < faults->items->len; i++)
-        fault_rename(faults->items->pdata[i], problems);
+    for (const char *const *key = (const char *[]){"prepare", "faults", NULL}; *key; key++) {
+        const struct tree_node *faults = tree_get(root, *key);
+        for (guint i = 0; faults && faults->kind == TREE_LIST && i < faults->items->len; i++)
+            fault_rename(faults->items->pdata[i], problems);
+    }
     for (const char *const *section = (const char *[]){"variants", "fault-sets", NULL}; *section; section++)
         for (guint i = 0; i < tree_count(tree_get(root, *section)); i++)
             spellings_rename(tree_entry(root, *section, i), problems);

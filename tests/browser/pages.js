@@ -335,7 +335,7 @@ pageTest("the player shows each partition with its group, and steps to each lost
 });
 
 pageTest("a cell of the demo's table opens its intervals and its command", "demo.html", async (page) => {
-  assert.equal(await page.locator(".matrix button").count(), 4 * 11);
+  assert.equal(await page.locator(".matrix button").count(), 4 * 12);
   assert.equal(await page.locator("[popover]:visible").count(), 0);
   await page.locator(".matrix tr", { hasText: "producers-split" }).locator("button").nth(1).click();
   assert.match(await page.locator("[popover]:visible").innerText(), /95 % interval.*--only passive-async --set faults=producers-split --seed \d/s);

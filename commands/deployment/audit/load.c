@@ -179,7 +179,7 @@ void audit_load_put(struct tree_node *tree, const struct scenario *scenario, con
     struct load load = {.tree = tree, .rates = rates, .sizes = sizes, .rate_max = rate_max_of(scenario)};
     for (enum change change = 0; change < CHANGES; change++)
         load.changed[change] = g_ptr_array_new_with_free_func(g_free);
-    edit_remove(tree, "description duration warm-up drain faults check variants vary expect");
+    edit_remove(tree, "description duration warm-up delivery-warm-up drain faults check variants vary expect");
     tree_put(tree, "measures", edit_value("{window: 100ms, deadline: 1s}"));
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         producer_steady(&load, &scenario->producers[i]);

@@ -118,7 +118,8 @@ static char *load_text(const struct scenario *scenario)
                                             "arrivals", "closed-loop", "messages",  "size",        NULL};
     const struct tree_node *producers = tree_get(scenario->tree, "producers");
     GString *text = g_string_new(NULL);
-    g_string_printf(text, "%" G_GINT64_FORMAT, (gint64)scenario->duration_ns);
+    const struct scenario *run = scenario->point_count > 0 ? scenario->points[0] : scenario; /* a set can change it */
+    g_string_printf(text, "%" G_GINT64_FORMAT, (gint64)run->duration_ns);
     for (guint i = 0; i < tree_count(producers); i++)
         for (const char *const *key = load_keys; *key != NULL; key++) {
             const struct tree_node *value = tree_get(tree_value_at(producers, i), *key);

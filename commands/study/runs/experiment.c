@@ -172,7 +172,7 @@ static char *vacuous_fault(const struct experiment *experiment)
 {
     int fault = experiment_missed_fault(experiment);
     if (fault < 0)
-        return NULL;
+        return experiment_met_no_job(experiment) ? g_strdup("the faults met no job") : NULL;
     g_autofree char *reason = skipped_text(experiment, (guint)fault);
     return g_strdup_printf("the fault '%s' never occurred: %s", experiment->scenario->faults[fault].name, reason);
 }

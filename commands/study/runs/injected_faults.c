@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "sim/scenario/keys.h"
@@ -94,6 +95,26 @@ int experiment_missed_fault(const struct experiment *experiment)
     int fault = injected_never(experiment->scenario, &injected);
     injected_clear(&injected);
     return fault;
+}
+
+/* A brief fault can also meet jobs through the outage that follows it. */
+static bool run_met_job(const struct run_result *result)
+{
+    const GArray *spans = result->measures->fault_spans;
+    for (guint i = 0; i < spans->len; i++)
+        if (g_array_index(spans, struct fault_span, i).met_job)
+            return true;
+    return result_value(result, "outage.publish.longest") > 0 || result_value(result, "outage.processing") > 0;
+}
+
+bool experiment_met_no_job(const struct experiment *experiment)
+{
+    if (!experiment->scenario->has_fault_set || experiment->scenario->fault_count == 0)
+        return false;
+    for (guint i = 0; i < experiment->results->len; i++)
+        if (run_met_job(experiment->results->pdata[i]))
+            return false;
+    return true;
 }
 
 void injected_json(struct json *json, const struct scenario *scenario, const struct injected_faults *injected)

@@ -210,6 +210,8 @@ struct injected_faults injected_of(const struct experiment *experiment);
 /* The position of the first fault that struck in no run; -1: there is none. */
 int injected_never(const struct scenario *scenario, const struct injected_faults *injected);
 int experiment_missed_fault(const struct experiment *experiment); /* likewise */
+/* Whether the faults of a named set found the system idle in every run. Other faults may be meant to. */
+bool experiment_met_no_job(const struct experiment *experiment);
 
 /* Writes the member `struck`. Without a scenario, each run had its own faults. */
 void injected_json(struct json *json, const struct scenario *scenario, const struct injected_faults *injected);

@@ -126,6 +126,7 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
         bool bound = key->shape != KEY_OWN && key->shape != KEY_NAMED && key->shape != KEY_LIST;
         bool later_word = key->words && key->bytes == 0;
         bool decided_here = g_str_equal(key->name, "duration") || g_str_equal(key->name, "warm-up") ||
+                            g_str_equal(key->name, "delivery-warm-up") ||
                             g_str_equal(key->name, "restarts") || g_str_equal(key->name, "replication") ||
                             g_str_equal(key->name, "election") || g_str_equal(key->name, "cluster") ||
                             g_str_equal(key->name, "ticks") || g_str_equal(key->name, "ship") ||

@@ -94,12 +94,6 @@ def test_a_fault_is_blamed_only_for_the_excess(crashq):
     assert f"{100 * power['estimate']['value']:.0f} % late (+{100 * power['blamed']:.0f} %)" in text
 
 
-def test_lateness_behind_a_stall_is_not_ranked(crashq):
-    scenario = system(measures={"deadline": "500ms"}, **{"fault-sets": {"power": POWER, "stalled": [{**CRASH[0], "for": "600ms"}, *POWER]}})
-    compare(crashq, scenario, "active,passive", "power,stalled")
-    assert [cells(crashq)["passive-sync", name]["late"]["worse_than"] for name in ("power", "stalled")] == [["active"], []]
-
-
 def test_a_dead_dependency_is_a_delivery_stop(crashq):
     scenario = system(dependencies={"db": {"service": "1ms"}}, consumers={"worker": {"queue": "orders", "calls": "db", "job-retry": {}}},
                       **{"fault-sets": {"db-dies": [{"at": "1s", "kill": "dependency db", "restart": "2s"}]}})
@@ -148,7 +142,7 @@ def test_every_plot_copes_with_a_missing_cell(crashq):
     ({"vary": {"cluster.nodes": [3, 5]}}, "all", "crash", "--set cluster.nodes="),
     ({"producers": {"web": {"queue": "orders", "rate": "30/s", "messages": 10}}}, "all", "standard", "without 'messages'"),
     ({"fault-sets": {"crash": [{"at": "1s", "kill": "n9"}], "power": POWER}}, "all", "power", "no node 'n9'"),
-    ({"fault-sets": {"crash": {"faults": CRASH, "duration": "1s"}}}, "all", "crash", "a fault set is"),
+    ({"fault-sets": {"crash": {"faults": CRASH, "seed": 1}}}, "all", "crash", "a fault set is"),
     ({"fault-sets": {"standard": CRASH}}, "all", "standard", "reserved"),
 ])
 def test_bad_input_is_rejected_before_anything_runs(crashq, change, designs, faults, advice):

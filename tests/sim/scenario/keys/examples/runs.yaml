@@ -13,6 +13,13 @@
   why: The outage ends within the warm-up. Only the last 15 s or 100 s of messages are measured.
   expect: {outage.publish.longest: 0, latency.confirm.count: 150 | 1000}
 
+- key: delivery-warm-up
+  value: 5050ms | 100050ms
+  setup: [long]
+  faults: [{at: 1s, stall: consumer c, for: 2s | 60s}]
+  why: The stall ends within this time. Only the last 15 s or 100 s of deliveries are timed, but every confirm is.
+  expect: {outage.processing: 0, latency.completion.count: 150 | 1000, latency.confirm.count: 200 | 2000}
+
 - key: drain.for
   value: 2s | 60s
   given: {consumers.c.service: 900ms}
