@@ -55,12 +55,12 @@ double unseen_outage_share(const struct scenario *scenario, const struct measure
     double gap_s = message_gap_s(scenario, queue), short_faults_s = 0, long_faults = 0;
     for (guint i = 0; run->fault_spans != NULL && i < run->fault_spans->len; i++) {
         const struct fault_span *span = &g_array_index(run->fault_spans, struct fault_span, i);
-        double length_s = in_seconds(span->end_ns - MAX(span->begin_ns, scenario->warm_up_ns));
+        double length_s = in_seconds(span->end_ns - MAX(span->begin_ns, scenario_publish_warm_up_ns(scenario)));
         if (length_s >= GAPS_TO_MEET * gap_s)
             long_faults++;
         else
             short_faults_s += CLAMP(length_s, 0, gap_s);
     }
     double unseen_s = short_faults_s + fmin(fmax(0, outages), long_faults) * gap_s;
-    return unseen_s / in_seconds(scenario->duration_ns - scenario->warm_up_ns);
+    return unseen_s / in_seconds(scenario->duration_ns - scenario_publish_warm_up_ns(scenario));
 }
