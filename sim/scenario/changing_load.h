@@ -20,6 +20,8 @@ struct autoscale {
 struct loading;
 /* Reads the mapping or file under the producer's `rate`. Also sets its `interval` to the mean over the load phase. */
 void rate_curve_read(struct loading *loading, const struct tree_node *group, struct scenario_producer *producer);
+/* Drops the messages before this time, and moves the others forward. */
+void trace_skip(struct scenario_producer *producer, int64_t offset_ns);
 /* Notes a `rate-unit` or `rate-column` without a rate file. */
 void rate_file_settings_check(struct loading *loading, const struct tree_node *group);
 /* `group` is the consumer's mapping. Its other keys must already be read. */

@@ -10,7 +10,8 @@
 #include "sim/scenario/stored_tree.h"
 
 /* The keys of a scenario that a set can override while it is selected. */
-static const char *const overriding_keys[] = {"expect", "warm-up", "delivery-warm-up", "duration", "drain", NULL};
+static const char *const overriding_keys[] = {"expect",      "warm-up", "delivery-warm-up", "duration", "drain",
+                                              "load-offset", NULL};
 
 const char *point_fault_set(const struct scenario *point)
 {
@@ -114,7 +115,7 @@ static bool set_is_well_formed(struct loading *loading, const struct tree_node *
     else if (known < tree_count(set) || known == 0 || (!none && !tree_get(set, "faults")))
         problem_add(&loading->problems, set->at,
                     "a fault set is a list of faults, or a mapping with 'faults' and optionally 'description', "
-                    "'prepare', 'expect', 'duration', 'warm-up', 'delivery-warm-up' and 'drain'");
+                    "'prepare', 'expect', 'duration', 'warm-up', 'delivery-warm-up', 'drain' and 'load-offset'");
     else
         return bind_name_check(loading, name->at, "fault set", name->text);
     return false;

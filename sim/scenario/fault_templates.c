@@ -319,6 +319,8 @@ static void time_default(struct tree_node *map, const char *key, int64_t ns)
 /* What the set states itself stays. */
 static void window_write(struct tree_node *set, struct fault_window window)
 {
+    if (window.offset_ns > 0)
+        time_default(set, "load-offset", window.offset_ns);
     time_default(set, "warm-up", window.from_ns);
     time_default(set, "delivery-warm-up", window.delivery_from_ns - window.from_ns);
     time_default(set, "duration", window.until_ns);

@@ -30,8 +30,9 @@ static int64_t units_ns(struct fault_timing timing, double units)
 
 static struct load_period units_period(struct fault_timing timing, double from, double until)
 {
-    return (struct load_period){ns_later(timing.start_ns, units_ns(timing, from)),
-                                ns_later(timing.start_ns, units_ns(timing, until))};
+    int64_t start_ns = timing.offset_ns + timing.start_ns;
+    return (struct load_period){ns_later(start_ns, units_ns(timing, from)),
+                                ns_later(start_ns, units_ns(timing, until))};
 }
 
 static int64_t whole_seconds_ns(double ns)
@@ -107,10 +108,10 @@ static double load_met(const GPtrArray *variants, struct fault_timing timing)
     return load;
 }
 
-/* A later start costs more warm-up, so it must be worth more than a rounding error. */
+/* A rounding error must not move the start along a plateau. */
 static void start_try(struct peak_search *search, int64_t start_ns)
 {
-    struct fault_timing timing = {search->best.unit_ns, start_ns / NS_PER_MS * NS_PER_MS};
+    struct fault_timing timing = {.unit_ns = search->best.unit_ns, .start_ns = start_ns / NS_PER_MS * NS_PER_MS};
     if (timing.start_ns <= search->earliest_ns || fault_timing_faults(timing).until_ns > search->load_end_ns)
         return;
     double load = load_met(search->variants, timing);
@@ -135,8 +136,27 @@ static void peaks_try(struct peak_search *search, const struct scenario_producer
         }
 }
 
-/* The run goes through the load before the peak, so the faults meet the backlog and the autoscaled workers that it
- * leaves. */
+/* An autoscaler needs the rise of the load to have its workers at the peak, and `messages` counts from the beginning.
+ * An offset of the scenario's own stays. */
+static bool needs_earlier_load(const struct scenario *scenario)
+{
+    bool needs = scenario->has_autoscaling || scenario->load_offset_ns > 0;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        needs |= scenario->producers[i].messages > 0;
+    return needs;
+}
+
+/* The peak of a daily curve can be hours away, but a queue that keeps up settles within 1T. */
+static struct fault_timing earlier_load_skip(struct fault_timing timing, const GPtrArray *variants, int64_t warm_up_ns)
+{
+    for (guint i = 0; i < variants->len; i++)
+        if (needs_earlier_load(variants->pdata[i]))
+            return timing;
+    timing.offset_ns = MAX(0, timing.start_ns - MAX(warm_up_ns, timing.unit_ns));
+    timing.start_ns -= timing.offset_ns;
+    return timing;
+}
+
 struct fault_timing fault_timing_fit(const GPtrArray *variants)
 {
     struct peak_search search = {.variants = variants, .load_end_ns = NS_NEVER};
@@ -153,7 +173,7 @@ struct fault_timing fault_timing_fit(const GPtrArray *variants)
         for (uint32_t group = 0; group < scenario->producer_count; group++)
             peaks_try(&search, &scenario->producers[group]);
     }
-    return search.best;
+    return earlier_load_skip(search.best, variants, search.earliest_ns);
 }
 
 /* ---- the window ---- */
@@ -173,7 +193,8 @@ struct fault_window fault_window_written(const GPtrArray *variants)
 
 struct fault_window fault_window_standard(const GPtrArray *variants, struct fault_timing timing)
 {
-    return (struct fault_window){.from_ns = timing.start_ns,
+    return (struct fault_window){.offset_ns = timing.offset_ns,
+                                 .from_ns = timing.start_ns,
                                  .delivery_from_ns = timing.start_ns,
                                  .until_ns = ns_later(timing.start_ns, WINDOW_UNITS * timing.unit_ns),
                                  .drain_ns =
@@ -196,9 +217,11 @@ static double catch_up_ns(const struct scenario *scenario, struct load_period he
 void fault_window_prepare(struct fault_window *window, const GPtrArray *variants, struct fault_timing timing,
                           struct load_period preparation)
 {
+    struct load_period held = {window->offset_ns + preparation.from_ns,
+                               ns_later(window->offset_ns, preparation.until_ns)};
     double longest_ns = 0;
     for (guint i = 0; i < variants->len; i++)
-        longest_ns = fmax(longest_ns, catch_up_ns(variants->pdata[i], preparation));
+        longest_ns = fmax(longest_ns, catch_up_ns(variants->pdata[i], held));
     int64_t wait_ns = whole_seconds_ns(fmin(longest_ns, (double)NS_NEVER / 2)) + units_ns(timing, RESUMPTION_UNITS);
     window->delivery_from_ns = MAX(window->delivery_from_ns, ns_later(preparation.until_ns, wait_ns));
     window->until_ns = MAX(window->until_ns, ns_later(window->delivery_from_ns, timing.unit_ns));

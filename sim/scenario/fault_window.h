@@ -11,21 +11,23 @@
 
 #include "sim/scenario/offered_load.h"
 
-struct fault_timing { /* gives meaning to a time such as 0.4T */
-    int64_t unit_ns;  /* T */
-    int64_t start_ns; /* 0T */
+struct fault_timing {  /* gives meaning to a time such as 0.4T */
+    int64_t unit_ns;   /* T */
+    int64_t start_ns;  /* 0T, in the run */
+    int64_t offset_ns; /* the time in the rate curves and traces at which the run begins */
 };
 
 struct fault_window {
     int64_t from_ns, delivery_from_ns, until_ns;
     int64_t drain_ns;
+    int64_t offset_ns; /* as in struct fault_timing */
 };
 
 /* In all of these, `variants` has at least one struct scenario. */
 
 /* T outlasts the slowest failover, and the start puts the faults at the peak of the load. */
 struct fault_timing fault_timing_fit(const GPtrArray *variants);
-/* The period in which the standard faults are active. */
+/* The period in which the standard faults are active, in the time of the rate curves and traces. */
 struct load_period fault_timing_faults(struct fault_timing timing);
 
 /* For a set whose times are in T. */

@@ -135,6 +135,7 @@ static void trace_read(struct loading *loading, const struct tree_node *node, st
     producer->trace_ns = columns.times_ns;
     producer->trace_size = columns.sizes;
     producer->trace_count = columns.count;
+    trace_skip(producer, loading->scenario->load_offset_ns);
 }
 
 static void closed_loop_read(struct loading *loading, const struct tree_node *node, const struct tree_node *map,

@@ -3,7 +3,8 @@
 #include "commands/lab/search/internal.h"
 
 static const char *const test_keys[] = {"schema",           "name",  "description", "seed",   "duration", "warm-up",
-                                        "delivery-warm-up", "drain", "faults",      "expect", "check",    "figures"};
+                                        "delivery-warm-up", "drain", "faults",      "expect", "check",    "figures",
+                                        "load-offset"};
 static const char *const load_keys[] = {"count",    "rate",     "rate-unit",   "rate-column", "every",
                                         "messages", "arrivals", "closed-loop", "size"};
 

@@ -134,7 +134,16 @@ def test_the_faults_meet_a_short_burst(crashq, producer):
     crashq.write("trace.csv", "time_s\n" + "".join(f"{ms / 1000}\n" for ms in sorted([*range(0, 200000, 500), *range(102000, 104000, 20)])))
     compare(crashq, system(producers={"web": {"queue": "q", **producer}}), "machine-dies", "--replication=passive")
     window = rows(crashq)["machine-dies"]["window"]
-    assert window["from"] + (window["until"] - window["from"]) / 8 == pytest.approx(103, abs=2), "the middle of the faults' range"
+    offset = float(stored_sets(crashq)["machine-dies"]["load-offset"].removesuffix("s"))
+    assert offset + window["from"] + (window["until"] - window["from"]) / 8 == pytest.approx(103, abs=2), "the middle of the faults' range"
+    assert min(values(crashq, "none", "jobs.count")) > 150, "the window has the burst"
+
+
+@pytest.mark.parametrize("consumer, longest", [({}, 60), ({"autoscale": {"min": 1, "max": 3}, "prefetch": 1}, 420)], ids=["fixed", "autoscaled"])
+def test_only_an_autoscaler_needs_the_load_long_before_the_peak(crashq, consumer, longest):
+    compare(crashq, system(CURVE, consumer), "process-dies", "--replication=passive")
+    assert longest - 60 < rows(crashq)["process-dies"]["window"]["until"] < longest
+    assert values(crashq, "none", "throughput.offered") == pytest.approx([5, 5], rel=0.2)
 
 
 def test_the_faults_hit_the_busiest_queue_whatever_the_order_of_the_producers(crashq):
@@ -221,9 +230,8 @@ def test_a_set_from_another_file_does_not_lengthen_the_run(crashq):
 def test_a_failing_prepared_cell_is_explained_by_its_own_command(crashq):
     text = compare(crashq, system(consumer={"dedupe": {}}, expect={"lost": 0, "on-time": "99% within 5s"}), "disks-replaced", "--replication=active", status=1).stdout
     command = next(line for line in text.splitlines() if line.startswith("explain"))
-    crashq(*shlex.split(command)[2:], "--out=alone", status=1)
-    crashq("replay", "alone", status=1)
-    assert [row["value"] for row in runs(crashq, "alone", measure="jobs.late")] == ["0"]
+    crashq(*shlex.split(command)[2:], "--runs=2", "--out=alone", status=1)
+    assert [row["value"] for row in runs(crashq, "alone", measure="jobs.late")] == ["0", "0"]
 
 
 # ---- laws on generated systems ----

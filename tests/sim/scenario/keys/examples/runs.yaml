@@ -20,6 +20,13 @@
   why: The stall ends within this time. Only the last 15 s or 100 s of deliveries are timed, but every confirm is.
   expect: {outage.processing: 0, latency.completion.count: 150 | 1000, latency.confirm.count: 200 | 2000}
 
+- key: load-offset
+  value: 100s | 1h
+  setup: [long]
+  given: {producers.p.rate: {0s: 0/s, 99s: 0/s, 100s: 10/s, 59m: 10/s, 1h: 50/s}}
+  why: The run of 20 s or 200 s begins where the curve has reached 10/s or 50/s.
+  expect: {messages.attempted: 160..240 | 9600..10400}
+
 - key: drain.for
   value: 2s | 60s
   given: {consumers.c.service: 900ms}
