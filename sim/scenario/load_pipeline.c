@@ -6,6 +6,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/job_settings.h"
+#include "sim/scenario/offered_load.h"
 #include "sim/scenario/pipeline.h"
 
 enum { STAGES_MAX = 100, STAGE_NAME_MAX_BYTES = 24, COPIES_MAX = 1000000 };
@@ -132,8 +133,10 @@ static bool stage_feeds_itself(const struct scenario *scenario, const struct sce
 
 double producer_rate(const struct scenario *scenario, const struct scenario_producer *producer)
 {
-    if (producer->arrivals == ARRIVALS_TRACE)
-        return producer->count * (double)producer->trace_count / (double)scenario->duration_ns;
+    if (producer->arrivals == ARRIVALS_TRACE) {
+        uint64_t messages = trace_messages_before(producer, ns_later(scenario->duration_ns, 1));
+        return producer->count * (double)messages / (double)scenario->duration_ns;
+    }
     return producer->count / fmax(1, (double)variate_mean(&producer->interval));
 }
 

@@ -31,8 +31,8 @@ static double interval_ns(const struct scenario *scenario, const struct scenario
 
 static int64_t last_message_ns(const struct scenario *scenario, const struct scenario_producer *producer)
 {
-    if (producer->trace_count > 0)
-        return producer->trace_ns[producer->trace_count - 1];
+    if (producer->arrivals == ARRIVALS_TRACE)
+        return producer->trace_count > 0 ? producer->trace_ns[producer->trace_count - 1] : 0;
     if (producer->messages == 0)
         return NS_NEVER;
     if (producer->curve != NULL)
@@ -41,7 +41,7 @@ static int64_t last_message_ns(const struct scenario *scenario, const struct sce
     return ns < (double)NS_NEVER ? (int64_t)ns : NS_NEVER;
 }
 
-static uint64_t trace_messages_before(const struct scenario_producer *producer, int64_t time_ns)
+uint64_t trace_messages_before(const struct scenario_producer *producer, int64_t time_ns)
 {
     uint64_t low = 0, high = producer->trace_count;
     while (low < high) {

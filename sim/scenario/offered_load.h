@@ -9,6 +9,9 @@ struct load_period {
     int64_t from_ns, until_ns;
 };
 
+/* Of one client of a producer group with a trace. */
+uint64_t trace_messages_before(const struct scenario_producer *producer, int64_t time_ns);
+
 /* The mean rate of original messages. */
 double offered_rate(const struct scenario *scenario, struct load_period period);
 /* The sum of each producer group's highest rate. For a trace, that is its mean. */

@@ -146,6 +146,16 @@ def test_only_an_autoscaler_needs_the_load_long_before_the_peak(crashq, consumer
     assert values(crashq, "none", "throughput.offered") == pytest.approx([5, 5], rel=0.2)
 
 
+def test_the_rest_of_a_long_trace_does_not_count_as_load_in_the_window(crashq):
+    deadlines = []
+    for seconds in 400, 4000:
+        crashq.write("trace.csv", "time_s\n" + "".join(f"{second}\n" for second in range(seconds)))
+        scenario = system(producers={"web": {"queue": "q", "arrivals": "trace.csv"}}, consumer={"service": "exponential(700ms)", "prefetch": 1})
+        compare(crashq, scenario, "process-dies", "--replication=passive")
+        deadlines += values(crashq, "none", "outage.deadline")
+    assert len(set(deadlines)) == 1 and deadlines[0] > 5, "an overload would leave it at 5 s"
+
+
 def test_the_faults_hit_the_busiest_queue_whatever_the_order_of_the_producers(crashq):
     producers = {"log": {"queue": "audit", "rate": "1/s"}, "web": {"queue": "orders", "rate": "50/s"}}
     lost = []
