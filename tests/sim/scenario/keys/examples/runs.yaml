@@ -23,7 +23,7 @@
 - key: load-offset
   value: 100s | 1h
   setup: [long]
-  given: {producers.p.rate: {0s: 0/s, 99s: 0/s, 100s: 10/s, 59m: 10/s, 1h: 50/s}}
+  given: {producers.p: {queue: q, rate: {0s: 0/s, 99s: 0/s, 100s: 10/s, 59m: 10/s, 1h: 50/s}}}
   why: The run of 20 s or 200 s begins where the curve has reached 10/s or 50/s.
   expect: {messages.attempted: 160..240 | 9600..10400}
 
