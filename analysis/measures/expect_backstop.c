@@ -128,11 +128,12 @@ static void burst_advise(const struct question *question)
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         producers += never_ends(&scenario->producers[i]);
     if (producers > BURST_PRODUCERS_MAX) {
-        g_string_assign(question->advice, ". If you meant a burst, give the producers a number of 'messages', or add "
-                                          "--set expect.jobs.overload=any");
+        g_string_append(
+            question->advice,
+            ". If you meant a burst, give the producers a number of 'messages', or add --set expect.jobs.overload=any");
         return;
     }
-    g_string_assign(question->advice, ". If you meant a burst, add");
+    g_string_append(question->advice, ". If you meant a burst, add");
     for (uint32_t i = 0; i < scenario->producer_count; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         if (!never_ends(producer))
@@ -144,6 +145,14 @@ static void burst_advise(const struct question *question)
         g_string_append_printf(question->advice, " --set %s.messages=%.0f", subject,
                                fmax(1, round(messages / producer->count)));
     }
+}
+
+/* An overload stands out from chance if the jobs that it leaves behind are ten times the square root of all jobs. */
+static double duration_to_show_s(const struct question *question, uint32_t queue)
+{
+    double share = 1 - 1 / queue_value(question, queue, "jobs.load");
+    double needed = 100 / (share * share), jobs = fmax(1, queue_value(question, queue, "jobs.count"));
+    return ceil(in_seconds(question->scenario->duration_ns) * fmax(2, needed / jobs));
 }
 
 static bool overload_explain(const struct question *question)
@@ -159,16 +168,16 @@ static bool overload_explain(const struct question *question)
         bool is_certain = queue_value(question, queue, "jobs.overload") > 0;
         g_string_printf(question->why, "the steady load of queue %s %s %.0f %% of its capacity",
                         scenario->queues[queue].name, is_certain ? "is" : "seems to be", ceil(100 * load - 0.01));
+        if (is_certain)
+            g_string_assign(question->advice, ". To make that a failure, add --set expect.jobs.overload=0");
+        else if (overload_is_observable(scenario))
+            g_string_printf(question->advice, ". To confirm it, add --set duration=%.0fs --set expect.jobs.overload=0",
+                            duration_to_show_s(question, queue) +
+                                (scenario->fault_count > 0 ? 2 * in_seconds(OVERLOAD_RECOVERY_NS) : 0));
         burst_advise(question);
         return true;
     }
     return false;
-}
-
-/* An overload of this share stands out from chance in a run with so many jobs: see overload.c. */
-static double jobs_to_show(double share)
-{
-    return 100 / (share * share);
 }
 
 static const char *unknown_overload_reason(const struct scenario *scenario)
@@ -184,7 +193,7 @@ static void unknown_overload_advise(const struct question *question)
 {
     const struct scenario *scenario = question->scenario;
     uint32_t queue = own_queue(question);
-    double load = queue_value(question, queue, "jobs.load"), jobs = queue_value(question, queue, "jobs.count");
+    double load = queue_value(question, queue, "jobs.load");
     g_autofree char *path = queue_path(scenario, queue, "jobs.overload");
     if (!overload_is_observable(scenario) || (load <= FULL_LOAD && scenario->fault_count == 0)) {
         g_string_assign(question->why, unknown_overload_reason(scenario));
@@ -198,9 +207,7 @@ static void unknown_overload_advise(const struct question *question)
     if (scenario->fault_count > 0)
         g_string_append(question->advice, " --set 'faults=[]'");
     if (load > FULL_LOAD)
-        g_string_append_printf(
-            question->advice, " --set duration=%.0fs",
-            ceil(in_seconds(scenario->duration_ns) * fmax(2, jobs_to_show(1 - 1 / load) / fmax(1, jobs))));
+        g_string_append_printf(question->advice, " --set duration=%.0fs", duration_to_show_s(question, queue));
 }
 
 /* ---- doubtful jobs ---- */

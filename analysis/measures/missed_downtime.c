@@ -15,13 +15,15 @@ double producer_steady_rate(const struct scenario_producer *producer)
     return steady ? producer->count / in_seconds(MAX(1, variate_mean(&producer->interval))) : 0;
 }
 
-double producer_least_rate(const struct scenario_producer *producer)
+double producer_lasting_rate(const struct scenario *scenario, const struct scenario_producer *producer)
 {
-    if (producer->curve == NULL || producer->messages != 0)
+    const struct rate_curve *curve = producer->curve;
+    if (curve == NULL || producer->messages != 0)
         return producer_steady_rate(producer);
-    double least = INFINITY;
-    for (uint32_t i = 0; i < producer->curve->count; i++)
-        least = fmin(least, producer->curve->points[i].rate);
+    double least = rate_curve_at(curve, scenario->duration_ns);
+    for (uint32_t i = 0; i < curve->count; i++)
+        if (curve->points[i].time_ns > scenario->duration_ns)
+            least = fmin(least, curve->points[i].rate);
     return producer->count * least;
 }
 

@@ -10,8 +10,8 @@
 #define SPARSE_LOAD_ADVICE ". Raise the producers' 'rate'"
 
 double producer_steady_rate(const struct scenario_producer *producer); /* 0: it ends, or has no rate */
-/* The same, but a rate curve counts with its lowest rate. */
-double producer_least_rate(const struct scenario_producer *producer);
+/* The same, but a rate curve counts with its lowest rate from the end of the load on, which a longer run would have. */
+double producer_lasting_rate(const struct scenario *scenario, const struct scenario_producer *producer);
 /* The mean time between the messages of a queue, or of the sparsest one (OUTAGES_OF_ALL). 0: it is shorter than any
  * outage, or there is no steady load. */
 double message_gap_s(const struct scenario *scenario, uint32_t queue);

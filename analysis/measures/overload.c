@@ -5,9 +5,8 @@
 #include "analysis/measures/steady_load.h"
 
 enum { WINDOWS = 64, QUARTERS = 4, STRETCH_WINDOWS_MIN = 2 * QUARTERS };
-#define DEVIATIONS 3                /* chance rarely moves a count by more than this many times its square root */
-#define LN_THOUSAND 7               /* a healthy backlog rarely exceeds its mean by this factor */
-#define RECOVERY_NS (60 * NS_PER_S) /* clients can take this long to return after a fault */
+#define DEVIATIONS 3  /* chance rarely moves a count by more than this many times its square root */
+#define LN_THOUSAND 7 /* a healthy backlog rarely exceeds its mean by this factor */
 
 struct job_counts {
     uint32_t due, started;
@@ -118,7 +117,7 @@ static struct stretch calm_stretch(const struct overload *overload)
     struct stretch before = {0, window_at(overload, MAX(overload->first_fault_ns, scenario->warm_up_ns))};
     if (before.length == WINDOWS || overload->faults > 0)
         return before;
-    int64_t calm_ns = MAX(overload->last_fault_ns + RECOVERY_NS, scenario->warm_up_ns);
+    int64_t calm_ns = MAX(overload->last_fault_ns + OVERLOAD_RECOVERY_NS, scenario->warm_up_ns);
     uint32_t first = MIN(window_at(overload, calm_ns) + 1, WINDOWS);
     return WINDOWS - first > before.length ? (struct stretch){first, WINDOWS - first} : before;
 }

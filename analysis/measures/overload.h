@@ -11,7 +11,8 @@
 
 #include "analysis/measures/recorder.h"
 
-#define FULL_LOAD (1 + 1e-6) /* times are whole nanoseconds, so a load of exactly 1 can be rounded up */
+#define OVERLOAD_RECOVERY_NS (60 * NS_PER_S) /* clients can take this long to return after a fault */
+#define FULL_LOAD (1 + 1e-6)                 /* times are whole nanoseconds, so a load of exactly 1 can be rounded up */
 
 /* False if the load or the number of workers changes by design, or if the broker or the program is real. */
 bool overload_is_observable(const struct scenario *scenario);

@@ -12,10 +12,10 @@ struct resource {
     uint32_t dependency; /* its index, for the last two */
 };
 
-static double direct_rate(const struct scenario_producer *producer, uint32_t queue)
+static double direct_rate(const struct scenario *scenario, const struct scenario_producer *producer, uint32_t queue)
 {
     bool is_direct = producer->stage == 0 && scenario_producer_enters(producer, queue);
-    return is_direct ? producer_least_rate(producer) / NS_PER_S : 0;
+    return is_direct ? producer_lasting_rate(scenario, producer) / NS_PER_S : 0;
 }
 
 /* For how long a job of the producer takes one worker, or the whole of a dependency. */
@@ -46,7 +46,7 @@ static double group_demand(const struct scenario *scenario, const struct scenari
         if (!enters && !can_be_passed_on)
             continue;
         double cost_ns = job_cost_ns(scenario, consumer, producer, resource);
-        demand += direct_rate(producer, consumer->queue) * cost_ns;
+        demand += direct_rate(scenario, producer, consumer->queue) * cost_ns;
         if (can_be_passed_on)
             cheapest_ns = fmin(cheapest_ns, cost_ns);
     }
@@ -58,7 +58,7 @@ static double passed_on_rate(const struct scenario *scenario, uint32_t queue)
 {
     double rate = queue_steady_rate(scenario, queue);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        rate -= direct_rate(&scenario->producers[i], queue);
+        rate -= direct_rate(scenario, &scenario->producers[i], queue);
     return isfinite(rate) ? fmax(0, rate) : 0;
 }
 

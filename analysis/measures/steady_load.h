@@ -2,7 +2,7 @@
  * times the mean time of a job, divided by the number of workers. Above 1, they cannot keep up.
  *
  * The steady load is what the producers send for as long as a run lasts. That excludes a number of `messages` and a
- * trace, and a rate curve counts with its lowest rate. The rate of a closed loop is not known before the run. */
+ * trace, and a rate curve counts with the rate that it keeps. The rate of a closed loop is not known before the run. */
 #ifndef CRASHQ_MEASURES_STEADY_LOAD_H
 #define CRASHQ_MEASURES_STEADY_LOAD_H
 

@@ -387,10 +387,30 @@ static double unexplained_share(const struct measured_run *run)
     return all_ns > 0 ? (double)unexplained_ns / (double)all_ns : 0;
 }
 
+/* A job succeeds without such a queue if another one of its branches has consumers, so its record shows nothing. */
+static bool has_unread_queue(const struct measured_run *run)
+{
+    const struct recorder *recorder = run->recorder;
+    const struct scenario *scenario = recorder->scenario;
+    struct queue_range queues = measured_queue_range(run);
+    for (uint32_t queue = queues.first; queue < MIN(queues.end, scenario->queue_count); queue++) {
+        if (recorder->traffic[queue].consumed || recorder->traffic[queue].counts.attempted == 0 ||
+            scenario->queues[queue].rules.dead_letters != DEAD_LETTERS_NONE ||
+            scenario_model(scenario)->facts.keeps_messages || expectations_permit(scenario, queue, JOB_UNROUTABLE))
+            continue;
+        for (uint32_t i = 0; i < scenario->producer_count; i++) /* the results of a last stage may stay */
+            if (scenario->producers[i].stage == 0 && scenario_producer_enters(&scenario->producers[i], queue))
+                return true;
+    }
+    return false;
+}
+
 double measured_doubtful_share(const struct measured_run *run)
 {
     if (run->recorder->guest != UINT32_MAX)
         return NAN;
+    if (run->name == DOUBT_UNCONSUMED && has_unread_queue(run))
+        return 1;
     return unserved_share(run, run->name) * (run->name == DOUBT_WAITING ? unexplained_share(run) : 1);
 }
 
@@ -399,6 +419,8 @@ double measured_doubtful_outage(const struct measured_run *run)
     const struct recorder *recorder = run->recorder;
     struct queue_range queues = measured_queue_range(run);
     int64_t longest_ns = 0;
+    if (run->name == DOUBT_UNCONSUMED && has_unread_queue(run))
+        longest_ns = recorder->scenario->duration_ns - recorder->scenario->warm_up_ns;
     for (uint32_t queue = queues.first; queue < queues.end; queue++) {
         if (recorder->unserved->queues[queue].shortfalls[run->name] == 0)
             continue;

@@ -21,11 +21,16 @@ char *overloaded_words(struct json_object *entry)
     struct json_object *reason = overloaded_of(entry);
     if (reason == NULL)
         return NULL;
-    g_autofree char *rates = rate_words(field_number(reason, "finished"), field_number(reason, "offered"), "jobs");
+    double finished = field_number(reason, "finished"), offered = field_number(reason, "offered");
+    struct unit_scale period = rate_period(offered);
+    struct amount_style style = {.unit = MEASURE_NUMBER, .period_s = period.factor};
+    amount_style_target(&style, offered, finished); /* each is the other's target, so that they differ */
+    amount_style_target(&style, finished, offered);
+    g_autofree char *some = amount_text(style, finished), *all = amount_text(style, offered);
     g_autofree char *subject =
         field(reason, "queue") != NULL ? g_strconcat("queue ", field_text(reason, "queue"), NULL) : NULL;
-    g_autofree char *words =
-        g_strdup_printf("%s is overloaded: it finishes %s", subject != NULL ? subject : "the system", rates);
+    g_autofree char *words = g_strdup_printf("%s is overloaded: it can finish only %s of %s jobs/%s",
+                                             subject != NULL ? subject : "the system", some, all, period.name);
     if (field(reason, "late_after") == NULL)
         return g_steal_pointer(&words);
     g_autofree char *deadline = rounded_words(MEASURE_SECONDS, field_number(reason, "deadline"));

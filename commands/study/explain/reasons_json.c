@@ -83,8 +83,10 @@ static void overloaded_json(struct json *json, const struct experiment *experime
         return;
     g_autofree char *count = queue_measure_path(scenario, worst, "jobs.count");
     g_autofree char *automatic = queue_measure_path(scenario, worst, "outage.deadline");
-    double offered =
-        estimate_interval(experiment, count).centre / in_seconds(scenario->duration_ns - scenario->warm_up_ns);
+    double load_s = in_seconds(scenario->duration_ns - scenario->warm_up_ns);
+    double offered = queue_steady_rate(scenario, worst) * NS_PER_S;
+    if (!isfinite(offered) || offered == 0) /* a closed loop */
+        offered = estimate_interval(experiment, count).centre / load_s;
     offered *= scale_omits_queues(scenario->tree) ? 1 : scale_factor(scenario->tree);
     double deadline_s = in_seconds(job_deadline_ns(scenario, scenario->queues[worst].on_time_ns));
     deadline_s = deadline_s > 0 ? deadline_s : estimate_interval(experiment, automatic).centre;
@@ -95,7 +97,8 @@ static void overloaded_json(struct json *json, const struct experiment *experime
     json_number(json, "finished", offered * (1 - share));
     g_autofree char *backlog = queue_measure_path(scenario, worst, "messages.backlog");
     double excess = share * estimate_interval(experiment, count).centre;
-    if (estimate_interval(experiment, backlog).centre > excess / 2) { /* a limit can remove the excess instead */
+    bool piles_up = estimate_interval(experiment, backlog).centre > excess / 2; /* a limit can remove it instead */
+    if (piles_up && scenario->queues[worst].priorities == 0) { /* with priorities, some jobs wait much longer */
         json_number(json, "deadline", deadline_s);
         json_number(json, "late_after", deadline_s * (1 - share) / share);
     }

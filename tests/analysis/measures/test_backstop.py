@@ -26,8 +26,9 @@ def verdicts(result):
 
 
 def advised_options(result):
+    """The options of each sentence of the advice."""
     advice = next(one["advice"] for one in result["expectations"] if not one["tested"])
-    return shlex.split(advice[advice.index("--set"):])
+    return [shlex.split(sentence[sentence.index("--set"):]) for sentence in advice.split(". ") if "--set" in sentence]
 
 
 GUARDS = {"availability": "99.9%", "max-outage": "1s"}
@@ -112,31 +113,39 @@ TWO_STAGES = {"first": {"queue": "q", "publish-to": "next"}, "second": {"queue":
 
 
 @pytest.mark.parametrize("scenario, why, settled", [
-    pytest.param(system(GUARDS, {"queue": "qq"}, queues={"q": {}, "qq": {}}), "nothing consumes queue q", PASS, id="no-consumer"),
-    pytest.param(system(GUARDS, REJECTS_ALL, queues=DEAD_LETTERS), "dead-lettered", PASS, id="dead-letters"),
-    pytest.param(LONG_JOB, "jobs waited", FAIL, id="long-job"),
-    pytest.param(RETRY_WAIT, "jobs waited", FAIL, id="retry-wait"),
-    pytest.param(system(ON_TIME, {"service": "110ms"}, TEN_A_SECOND), "110 % of its capacity", PASS, id="short-overload"),
-    pytest.param(system({"completion.p99": "1m"}, {"service": "110ms"}, TEN_A_SECOND), "110 % of its capacity", PASS, id="latency"),
+    pytest.param(system(GUARDS, {"queue": "qq"}, queues={"q": {}, "qq": {}}), "nothing consumes queue q", [PASS], id="no-consumer"),
+    pytest.param(system(GUARDS, REJECTS_ALL, queues=DEAD_LETTERS), "dead-lettered", [PASS], id="dead-letters"),
+    pytest.param(system(GUARDS, None, {"exchange": "all", "rate": "5/s"}, exchanges={"all": {"type": "fanout"}},
+                        queues={"q": {}, "invoice": {}}, bindings=[{"exchange": "all", "queue": name} for name in ("q", "invoice")]),
+                 "nothing consumes queue invoice", [PASS], id="unread-branch"),
+    pytest.param(system(ON_TIME, {"service": "110ms"}, {"queue": "q", "rate": {"0s": "1/s", "10s": "10/s"}}), "110 % of its capacity", [FAIL, PASS],
+                 id="curve-that-stays-high"),
+    pytest.param(system(ON_TIME, None, TEN_A_SECOND, duration="10s", queues={"q": {}, "next": {}}, consumers=TWO_STAGES), "seems to be 130 %",
+                 [FAIL, PASS], id="later-stage"),
+    pytest.param(LONG_JOB, "jobs waited", [FAIL], id="long-job"),
+    pytest.param(RETRY_WAIT, "jobs waited", [FAIL], id="retry-wait"),
+    pytest.param(system(ON_TIME, {"service": "110ms"}, TEN_A_SECOND), "110 % of its capacity", [FAIL, PASS], id="short-overload"),
+    pytest.param(system({"completion.p99": "1m"}, {"service": "110ms"}, TEN_A_SECOND), "110 % of its capacity", [FAIL, PASS], id="latency"),
     pytest.param(system({"max-outage": "1m"}, {"service": "30ms"}, producers={name: TEN_A_SECOND for name in "abcd"}), "of its capacity",
-                 PASS, id="many-producers"),
-    pytest.param(system(ON_TIME, {"service": "20ms"}, CLOSED_LOOP, duration="10s", network={"latency": "5ms"}), "of its capacity", PASS,
+                 [FAIL, PASS], id="many-producers"),
+    pytest.param(system(ON_TIME, {"service": "20ms"}, CLOSED_LOOP, duration="10s", network={"latency": "5ms"}), "of its capacity", [FAIL, PASS],
                  id="closed-loop-overload"),
-    pytest.param(system({"on-time": "99% within 1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop", FAIL,
+    pytest.param(system({"on-time": "99% within 1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop", [FAIL],
                  id="closed-loop-on-time"),
-    pytest.param(system({"confirm.p99": "1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop", FAIL,
+    pytest.param(system({"confirm.p99": "1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop", [FAIL],
                  id="closed-loop-percentile"),
     pytest.param(system({"jobs.time_to_success.p99": "1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop",
-                 FAIL, id="closed-loop-time-to-success"),
+                 [FAIL], id="closed-loop-time-to-success"),
     pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND, duration="10s", queues={"q": {}, "next": {}}, consumers=TWO_STAGES),
-                 "too few jobs", FAIL, id="estimated-overload"),
-    pytest.param(system({"jobs.overload": 0}, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), "too little time", PASS, id="early-fault"),
-    pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND | {"messages": 50}), "steady load", PASS, id="no-steady-load"),
+                 "too few jobs", [FAIL], id="estimated-overload"),
+    pytest.param(system({"jobs.overload": 0}, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), "too little time", [PASS], id="early-fault"),
+    pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND | {"messages": 50}), "steady load", [PASS], id="no-steady-load"),
 ])
 def test_an_unsure_verdict_prints_the_options_that_settle_it(crashq, scenario, why, settled):
     result = run(crashq, scenario, status=UNSURE)
     assert all(why in one["why"] for one in result["expectations"])
-    run(crashq, scenario, *advised_options(result), status=settled)
+    for options, status in zip(advised_options(result), settled, strict=True):
+        run(crashq, scenario, *options, status=status)
 
 
 def test_publishing_alone_can_be_tested_without_a_consumer(crashq):
@@ -165,6 +174,11 @@ def test_an_overload_affects_only_what_waits_for_it(crashq, expect, status):
 def test_an_accepted_overload_need_not_be_measurable(crashq):
     result = run(crashq, system({"jobs.overload": "any"}, None, TEN_A_SECOND | {"messages": 50}), status=PASS)
     assert result["jobs"]["overload"] is None
+
+
+def test_the_peak_of_a_curve_is_no_steady_load(crashq):
+    producer = {"queue": "q", "rate": {"0s": "1/s", "10s": "20/s", "20s": "1/s"}}
+    assert run(crashq, system(ON_TIME, {"service": "110ms"}, producer), status=PASS)["jobs"]["load"] == approx(0.11)
 
 
 def test_a_full_load_without_chance_is_no_overload(crashq):

@@ -1,6 +1,7 @@
 """A steady load that exceeds what the workers finish is measured, said first, and never offered as a fix."""
 import os
 import random
+import re
 
 import pytest
 from pytest import approx
@@ -63,6 +64,12 @@ def test_an_overload_comes_before_a_loss(crashq):
 ])
 def test_the_measure_can_be_expected(crashq, scenario, status):
     run(crashq, scenario | {"expect": {"jobs.overload": 0}}, status=status)
+
+
+def test_a_slight_overload_is_not_rounded_away(crashq):
+    _, text = run(crashq, system(20, {}, {"service": "201ms", "prefetch": 10}, duration="1s"))
+    finished, offered = re.search(r"can finish only ([0-9.]+) of ([0-9.]+) jobs", text).groups()
+    assert float(finished) < float(offered)
 
 
 def test_no_waits_are_predicted_if_a_limit_removes_the_excess(crashq):

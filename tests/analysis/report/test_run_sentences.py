@@ -279,7 +279,7 @@ def overloaded(run, match):
     share = statistics.mean(share for share in run.values("jobs.overload") if share > 0)
     finished, offered = number(match["finished"]), number(match["offered"])
     assert math.isclose(finished, offered * (1 - share), rel_tol=0.1)
-    assert math.isclose(number(match["after"]), number(match["deadline"]) * (1 - share) / share, rel_tol=0.1)
+    assert not match["after"] or math.isclose(number(match["after"]), number(match["deadline"]) * (1 - share) / share, rel_tol=0.1)
 
 
 def failing_work(run, match):
@@ -421,8 +421,8 @@ TEMPLATES = {
     backlog: rf"the backlog of (?P<count>\d+) messages took another (?P<time>{TIME}) to clear",
     failover: rf"(?P<mean>on average, )?it took (?P<parts>(?:{TIME} (?:to detect the failure|to get a new leader|for the producers to resume)(?:, | and )?)+)",
     capacity: r"(?P<prefetch>with this 'prefetch', )?the consumers can process only (?P<rate>[0-9.]+) of (?P<offered>[0-9.]+) messages/s",
-    overloaded: r"(?:the system|queue \w+) is overloaded: it finishes (?P<finished>[0-9.]+) of (?P<offered>[0-9.]+) jobs/s, "
-                rf"so after about (?P<after>{TIME}) of this load, jobs wait for longer than (?P<deadline>{TIME})",
+    overloaded: r"(?:the system|queue \w+) is overloaded: it can finish only (?P<finished>[0-9.]+) of (?P<offered>[0-9.]+) jobs/s"
+                rf"(?:, so after about (?P<after>{TIME}) of this load, jobs wait for longer than (?P<deadline>{TIME}))?",
     failing_work: r"attempts failed or hung because dependency db was (?P<state>down|paused|saturated or slow)",
     time_spent: r"typical jobs spent (?P<typical>.*); the slowest 1 % spent (?P<slowest>.*)",
     branch: r"the first late job waited for its slowest branch, queue (?P<queue>\w+)",

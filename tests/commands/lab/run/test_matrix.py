@@ -104,7 +104,7 @@ def test_an_overload_is_said_first(crashq):
     scenario = system(consumers={"worker": {"queue": "orders", "service": "100ms"}}, duration="20s", drain={"for": "2m"})
     for faults in "crash", None:
         text = compare(crashq, scenario, "passive,quorum", faults, "--runs=2").stdout
-        assert re.match(r"With .*the system is overloaded: it finishes [\d.]+ of \d+ jobs/s", text.split("\n\n")[1])
+        assert re.match(r"With .*the system is overloaded: it can finish only [\d.]+ of \d+ jobs/s", text.split("\n\n")[1])
 
 
 def test_a_design_that_the_fault_missed_is_not_ranked(crashq):
