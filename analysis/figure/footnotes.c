@@ -219,6 +219,28 @@ static void scale_note(struct drawing *drawing, const struct results *results)
         figure_note(drawing, "With --scale, counts and rates are those of the simulated part.");
 }
 
+/* The plot of a table of failures marks its columns instead. */
+static void unsupported_note(struct drawing *drawing, const struct results *results)
+{
+    struct json_object *result = results->trees->pdata[0], *point;
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    const char *broker = NULL;
+    for (guint i = 0; i < results->variants->len && results->varied == NULL; i++) {
+        const struct result_variant *variant = variant_at(results, i);
+        if (field(variant->result, "unsupported_by") == NULL)
+            continue;
+        broker = field_text(variant->result, "unsupported_by");
+        text_index(names, variant->label);
+    }
+    for (guint i = 0; field(result, "matrix") == NULL && (point = field_item(result, "points", i)) != NULL; i++)
+        if (field(point, "unsupported_by") != NULL)
+            figure_note(drawing, "%s does not have the replication design of some combinations.",
+                        field_text(point, "unsupported_by"));
+    g_autofree char *list = broker != NULL ? figure_list(drawing, names) : NULL;
+    if (list != NULL)
+        figure_note(drawing, "%s does not have the replication design of %s.", broker, list);
+}
+
 void deadlines_note(struct drawing *drawing, const char *path)
 {
     g_autofree char *words = measure_words(drawing, path);
@@ -229,6 +251,7 @@ void caveats_note(struct drawing *drawing, const struct results *results)
 {
     faults_note(drawing, results);
     scale_note(drawing, results);
+    unsupported_note(drawing, results);
     for (guint i = 0; i < drawing->plotted->len; i++)
         if (deadlines_distort_any(results, drawing->plotted->pdata[i]))
             deadlines_note(drawing, drawing->plotted->pdata[i]);

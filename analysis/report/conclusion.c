@@ -246,6 +246,23 @@ static void caveats_add(struct report *report, const GPtrArray *entries, const c
     }
 }
 
+/* Names the configurations whose design the profile's broker lacks. A table of failures marks its columns instead. */
+static void unsupported_add(struct report *report, const GPtrArray *entries)
+{
+    g_autoptr(GPtrArray) brokers = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) owners = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
+    for (guint i = 0; i < entries->len && report->matrix == NULL; i++) {
+        const char *broker = field_text(entries->pdata[i], "unsupported_by");
+        if (*broker != '\0')
+            owner_add(brokers, owners, broker, strlen(broker), entries->pdata[i]);
+    }
+    for (guint i = 0; i < brokers->len; i++) {
+        g_autofree char *names = entries_words(entries, owners->pdata[i], "or");
+        report_labelled(report, BLOCK_ANSWER, "note", "%s does not have the replication design of %s.",
+                        (char *)brokers->pdata[i], names);
+    }
+}
+
 /* The evidence names each varied value that no recording has. Too many different lines end at their first semicolon. */
 static void evidence_add(struct report *report, const GPtrArray *entries, const char *ends, guint most)
 {
@@ -297,6 +314,7 @@ void entries_notes_add(const struct subject *subject, const GPtrArray *entries)
         ((struct page_block *)subject->report->blocks->pdata[idle])->detail |=
             warned || entry_interval(entries_extreme(entries, lost, +1), lost).centre > 0;
     precision_answer_add(subject);
+    unsupported_add(subject->report, entries);
     caveats_add(subject->report, entries, "doubts", NULL);
     for (guint i = 0; i < entries->len; i++)
         subject->report->unmodelled |= field_is(entries->pdata[i], "unmodelled", "true");

@@ -65,6 +65,18 @@ static void row_write(GString *out, const char *title, const struct scorecard_co
     interval_write(out, column->card.runs, value);
 }
 
+/* The row `unsupported` marks a design that the profile's broker lacks. */
+static void column_write(GString *out, const char *title, const struct scorecard_column *column)
+{
+    for (enum score_id row = 0; row < SCORE_ROWS; row++)
+        row_write(out, title, column, row);
+    if (field(column->entry, "unsupported_by") == NULL)
+        return;
+    text_write(out, title);
+    text_write(out, column->name != NULL ? column->name : "");
+    g_string_append(out, "unsupported,,,,,,,,\n");
+}
+
 /* A row that neither an episode nor exposure showed has only its interval. Two rows are optional. */
 static void estimate_write(GString *out, const char *title, struct json_object *estimate)
 {
@@ -124,8 +136,7 @@ bool page_csv(GString *out, const GPtrArray *reports)
         for (guint entry = 0; entry < field_count(report->estimates, ""); entry++)
             estimate_write(out, report->title, field_item(report->estimates, "", entry));
         for (guint column = 0; columns != NULL && column < columns->len; column++)
-            for (enum score_id row = 0; row < SCORE_ROWS; row++)
-                row_write(out, report->title, &g_array_index(columns, struct scorecard_column, column), row);
+            column_write(out, report->title, &g_array_index(columns, struct scorecard_column, column));
     }
     return true;
 }

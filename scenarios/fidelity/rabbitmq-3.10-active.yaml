@@ -11,7 +11,7 @@ queues:
   all: {replication: active, confirm-after: all}
   majority: {replication: active, confirm-after: majority}
   one: {replication: active, confirm-after: one}
-  no-dedupe: {replication: active}
+  no-dedupe: {replication: active, confirm-after: all}
 producers:
   p1: {queue: all, client: librabbitmq, every: 100ms, retry: &retry {timeout: never, backoff: 1s..1s}}
   p2: {queue: majority, client: librabbitmq, every: 100ms, retry: *retry}
@@ -21,14 +21,14 @@ consumers:
   c1: {queue: all, client: librabbitmq, prefetch: 100, dedupe: &dedupe {window: 1000}}
   c2: {queue: majority, client: librabbitmq, prefetch: 100, dedupe: *dedupe}
   c3: {queue: one, client: librabbitmq, prefetch: 100, dedupe: *dedupe}
-  c4: {queue: no-dedupe, client: librabbitmq, prefetch: 100}
+  c4: {queue: no-dedupe, client: librabbitmq, prefetch: 100, dedupe: false}
 variants:
   kill: {faults: [{name: kill, at: uniform(2s..3s), kill: n1, restart: 1s}]}
   pause: {faults: [{name: pause, at: uniform(2s..3s), pause: [n1, n2], for: 3s}]}
   last-copy: # n1 confirms alone, and then loses its disk
     duration: 5s
     drain: {for: 1s, heal: none}
-    queues: {backlog-all: {replication: active}, backlog-majority: {replication: active, confirm-after: majority}}
+    queues: {backlog-all: {replication: active, confirm-after: all}, backlog-majority: {replication: active, confirm-after: majority}}
     producers:
       p5: {queue: backlog-all, client: librabbitmq, every: 100ms, retry: *retry}
       p6: {queue: backlog-majority, client: librabbitmq, every: 100ms, retry: *retry}

@@ -15,6 +15,6 @@ faults:
   - {name: kill, at: 3s, kill: n1}
 expect: {lost: 0}
 variants:
-  active: {queues: {orders: {replication: active}}, consumers: {worker: {dedupe: {window: 1000}}}, drain: {for: 2s}}
+  active: {queues: {orders: {replication: active, confirm-after: all}}, consumers: {worker: {dedupe: {window: 1000}}}, drain: {for: 2s}}
   passive: {queues: {orders: {replication: passive}}, producers: {web: {connect: n2}}, consumers: {worker: {connect: n3}}}
   quorum: {producers: {web: {connect: n2}}, consumers: {worker: {connect: n3}}}

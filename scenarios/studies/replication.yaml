@@ -18,7 +18,7 @@ variants:
     queues.orders: {replication: active, confirm-after: majority}
     expect: {lost: 0, availability.publish.max_outage: 0s, queues.orders.divergent_messages: at least 500}
   active-all:
-    queues.orders: {replication: active}
+    queues.orders: {replication: active, confirm-after: all}
     expect: {lost: 0, availability.publish.max_outage: below 3s}
   active-catch-up:
     queues.orders: {replication: active, confirm-after: majority, catch-up: true}

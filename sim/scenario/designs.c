@@ -1,327 +1,225 @@
-/* See designs.h. */
+/* See designs.h. The keys that a word such as `passive-async` stands for are in spellings_values.c. */
 #include "sim/scenario/designs.h"
 
-#include "models/base/units.h"
-#include "sim/scenario/load.h"
 #include "sim/scenario/resets.h"
+#include "sim/scenario/spellings.h"
 #include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
 
-static const struct design {
-    const char *name, *replication, *confirm_after;
-    bool ships_later;
-} designs[] = {
-    {"active", "active", "majority", false},
-    {"passive-async", "passive", "primary", true},
-    {"passive-sync", "passive", "all", false},
-    {"quorum", "quorum", NULL, false},
-    {"none", "none", NULL, false},
-};
-enum { DESIGNS_OF_ALL = 4, JOBS_PER_CLAIM = 20 };
-#define SHIP_EVERY "100ms"
+const char *const design_names[DESIGNS] = {"active", "passive-async", "passive-sync", "quorum", "none"};
 
-struct generator {
-    struct loading *loading;
-    struct tree_node *queues; /* as the user wrote them */
-    struct tree_node *calm;   /* the scenario without faults and expectations */
-    struct scenario *base;    /* ... loaded */
-};
-
-static void text_put(struct tree_node *map, const char *key, const char *text)
+static bool has_text(const struct tree_node *map, const char *key, const char *text)
 {
-    tree_put(map, key, tree_text(text, map->at));
+    return g_str_equal(stored_tree_text(map, key), text);
 }
 
-static GPtrArray *designs_parse(struct loading *loading, const char *list)
+/* ---- which design ---- */
+
+/* The mappings of the producers and stages that can publish to the queue. Free only the list. */
+static GPtrArray *publishers_of(const struct tree_node *root, const char *queue)
 {
-    GPtrArray *chosen = g_ptr_array_new();
-    g_autofree char *lower = g_ascii_strdown(*list ? list : " ", -1);
-    g_auto(GStrv) words = g_strsplit(lower, ",", -1);
-    for (char **word = words; *word; word++) {
-        const char *name = g_str_equal(g_strstrip(*word), "passive") ? "passive-sync" : *word;
-        bool known = false;
-        for (size_t i = 0; i < G_N_ELEMENTS(designs); i++) {
-            bool meant = g_str_equal(name, designs[i].name) || (g_str_equal(name, "all") && i < DESIGNS_OF_ALL);
-            if (meant && !g_ptr_array_find(chosen, &designs[i], NULL))
-                g_ptr_array_add(chosen, (gpointer)&designs[i]);
-            known |= meant;
-        }
-        g_autofree char *shown = problem_shown(name);
-        if (!known)
-            problem_add(&loading->problems, (struct place){0},
-                        "--replication: there is no design '%s': write all, or some of active, passive-async, "
-                        "passive-sync, quorum and none",
-                        shown);
+    const struct tree_node *queues = tree_get(root, "queues");
+    GPtrArray *publishers = g_ptr_array_new();
+    struct tree_node *group;
+    for (guint i = 0; (group = tree_entry(root, "producers", i)) != NULL; i++)
+        if (has_text(group, "queue", queue) || tree_get(group, "queue") == NULL)
+            g_ptr_array_add(publishers, group);
+    for (guint i = 0; (group = tree_entry(root, "consumers", i)) != NULL; i++) {
+        const char *target = stored_tree_text(group, "publish-to");
+        bool through_exchange = tree_get(queues, target) == NULL;
+        if (tree_get(group, "publisher") != NULL && (through_exchange || g_str_equal(target, queue)))
+            g_ptr_array_add(publishers, tree_get(group, "publisher"));
     }
-    return chosen;
+    return publishers;
 }
 
-/* ---- the settings of a design ---- */
-
-/* The keys that depend on the replication. `replicas` stays in the scenario, where all designs share it. */
-static bool key_moves(const char *name)
+static bool has_leader_acks(const struct tree_node *root, const char *queue)
 {
-    const struct key *key = key_find(IN_QUEUE, name);
-    return key && key->with && !g_str_equal(name, "replicas");
-}
-
-/* A design keeps each of the user's settings that it accepts, unless that would make it another design. */
-static void setting_carry(const struct design *design, struct tree_node *queue, const char *key,
-                          const struct tree_node *value)
-{
-    bool delays_copies = g_str_equal(key, "ship") || g_str_equal(key, "fall-back-after");
-    if ((delays_copies && !design->ships_later) || (g_str_equal(key, "confirm-after") && value->at.source == 0))
-        return;
-    if (value->kind != TREE_MAP && replication_accepts(queue, key, NULL, value))
-        tree_put(queue, key, tree_copy(value));
-    for (guint i = 0; i < tree_count(value); i++)
-        if (replication_accepts(queue, key, tree_name_at(value, i), tree_value_at(value, i)))
-            tree_put(tree_open(queue, key), tree_name_at(value, i), tree_copy(tree_value_at(value, i)));
-}
-
-static void queue_design(const struct generator *generator, const struct design *design,
-                         const struct tree_node *written, struct tree_node *queue)
-{
-    bool is_pair = scenario_brokers(generator->base) == 2 || g_str_equal(stored_tree_text(written, "replicas"), "2");
-    text_put(queue, "replication", design->replication);
-    if (design->confirm_after) /* a majority of two would tolerate no failure */
-        text_put(queue, "confirm-after",
-                 is_pair && g_str_equal(design->confirm_after, "majority") ? "one" : design->confirm_after);
-    if (tree_get(written, "replicas") && !g_str_equal(design->replication, "none"))
-        tree_put(queue, "replicas", tree_copy(tree_get(written, "replicas")));
-    else if (g_str_equal(design->replication, "active") && scenario_brokers(generator->base) > ACTIVE_REPLICAS_MAX)
-        text_put(queue, "replicas", G_STRINGIFY(ACTIVE_REPLICAS_MAX));
-    for (guint i = 0; i < tree_count(written); i++)
-        if (key_moves(tree_name_at(written, i)))
-            setting_carry(design, queue, tree_name_at(written, i), tree_value_at(written, i));
-    if (design->ships_later && !tree_get(queue, "ship"))
-        text_put(tree_open(queue, "ship"), "every", SHIP_EVERY);
-}
-
-bool consumer_has_rivals(const struct scenario *scenario, const struct scenario_consumer *consumer)
-{
-    bool several = consumer->count > 1 || consumer->autoscale;
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        several |= &scenario->consumers[i] != consumer && scenario->consumers[i].queue == consumer->queue;
-    return several;
-}
-
-/* Each replica of an active queue delivers its own copy, possibly to another worker. */
-static void consumers_deduplicate(const struct generator *generator, struct tree_node *overlay)
-{
-    const struct scenario *base = generator->base;
-    for (uint32_t i = 0; i < base->consumer_count; i++) {
-        const struct scenario_consumer *one = &base->consumers[i];
-        const struct tree_node *written =
-            tree_get(tree_get(tree_get(generator->calm, "consumers"), one->name), "dedupe");
-        bool several = consumer_has_rivals(base, one);
-        if (written && (!several || tree_get(written, "shared")))
-            continue;
-        struct tree_node *dedupe = tree_open(tree_open(tree_open(overlay, "consumers"), one->name), "dedupe");
-        if (!several)
-            continue;
-        text_put(dedupe, "shared", "true");
-        int64_t usual_ns = 0, job_ns = MIN(variate_mean(&one->service), NS_NEVER / JOBS_PER_CLAIM);
-        g_free(value_duration(key_find(IN_DEDUPE, "claim-timeout")->fallback, &usual_ns));
-        g_autofree char *timeout = duration_text(JOBS_PER_CLAIM * job_ns / NS_PER_S * NS_PER_S);
-        if (JOBS_PER_CLAIM * job_ns > usual_ns && !tree_get(written, "claim-timeout"))
-            text_put(dedupe, "claim-timeout", timeout);
-    }
-}
-
-/* One of two nodes is no majority, so by default a backup would never take over. */
-static bool pair_would_pause(const struct generator *generator)
-{
-    return generator->base->node_count == 2 && !tree_get(generator->calm, "profile") &&
-           !tree_get(tree_get(generator->calm, "cluster"), "partition-handling");
-}
-
-static struct tree_node *design_overlay(const struct generator *generator, const struct design *design)
-{
-    const struct scenario *base = generator->base;
-    struct tree_node *overlay = tree_collection(TREE_MAP, (struct place){0});
-    for (guint i = 0; i < tree_count(generator->queues); i++)
-        queue_design(generator, design, tree_value_at(generator->queues, i),
-                     tree_open(tree_open(overlay, "queues"), tree_name_at(generator->queues, i)));
-    for (uint32_t i = 0; i < base->producer_count; i++) /* `acks` would override the design */
-        if (base->producers[i].acks >= ACKS_LEADER && base->producers[i].stage == 0)
-            text_put(tree_open(tree_open(overlay, "producers"), base->producers[i].name), "acks", "auto");
-    if (g_str_equal(design->replication, "active"))
-        consumers_deduplicate(generator, overlay);
-    if (g_str_equal(design->replication, "passive") && pair_would_pause(generator))
-        text_put(tree_open(overlay, "cluster"), "partition-handling", "ignore");
-    return overlay;
-}
-
-/* NULL: it is invalid. */
-static struct scenario *overlay_try(const struct generator *generator, const struct tree_node *overlay,
-                                    char **ret_problem)
-{
-    struct tree_node *tree = overlay_laid(generator->calm, overlay);
-    struct scenario *scenario = scenario_try(generator->loading, tree, ret_problem);
-    tree_free(tree);
-    return scenario;
-}
-
-/* By default, only a quorum queue's clients take a detour through any node. So they connect as passive ones would. */
-static void routing_align(const struct generator *generator, struct tree_node *overlay)
-{
-    static const struct design passive = {.replication = "passive"};
-    struct tree_node *other = design_overlay(generator, &passive);
-    struct scenario *scenario = overlay_try(generator, other, NULL);
-    if (scenario && scenario->routing == ROUTING_AUTO)
-        text_put(tree_open(overlay, "cluster"), "routing", scenario->forwards ? "forward" : "redirect");
-    g_clear_pointer(&scenario, scenario_free);
-    tree_free(other);
-}
-
-/* ---- their description ---- */
-
-static void settings_collect(GPtrArray *settings, const struct tree_node *map)
-{
-    for (guint i = 0; i < tree_count(map); i++) {
-        g_autofree char *value = tree_inline(tree_value_at(map, i));
-        g_autofree char *text = g_strconcat(tree_name_at(map, i), ": ", value, NULL);
-        if (!g_ptr_array_find_with_equal_func(settings, text, g_str_equal, NULL))
-            g_ptr_array_add(settings, g_steal_pointer(&text));
-    }
-}
-
-/* Lists each setting once, however many queues or clients have it. */
-static char *overlay_text(const struct tree_node *overlay)
-{
-    g_autoptr(GPtrArray) settings = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < tree_count(overlay); i++) {
-        const struct key *key = key_find(IN_SCENARIO, tree_name_at(overlay, i));
-        const struct tree_node *section = tree_value_at(overlay, i);
-        bool named = key && key->shape == KEY_NAMED;
-        if (section->kind == TREE_TEXT)
-            g_ptr_array_add(settings, g_strconcat(tree_name_at(overlay, i), ": ", section->text, NULL));
-        for (guint at = 0; at < (named ? tree_count(section) : 1); at++)
-            settings_collect(settings, named ? tree_value_at(section, at) : section);
-    }
-    g_ptr_array_add(settings, NULL);
-    return g_strjoinv(", ", (char **)settings->pdata);
-}
-
-/* ---- the variants ---- */
-
-static void variants_describe(const struct generator *generator, struct tree_node *root)
-{
-    struct tree_node *variants = tree_get(root, "variants"), *generated = tree_open(root, "generated");
-    tree_remove(generated, "designs");
-    tree_remove(generated, "unsupported");
-    for (guint i = 0; i < tree_count(variants);) {
-        g_autofree char *name = g_strdup(tree_name_at(variants, i)), *problem = NULL;
-        const struct tree_node *overlay = tree_open(variants, name);
-        g_autofree char *settings = overlay_text(overlay);
-        struct scenario *scenario = overlay_try(generator, overlay, &problem);
-        text_put(tree_open(generated, scenario ? "designs" : "unsupported"), name, scenario ? settings : problem);
-        if (scenario)
-            i++;
-        else
-            tree_remove(variants, name);
-        g_clear_pointer(&scenario, scenario_free);
-    }
-    const struct tree_node *unsupported = tree_get(generated, "unsupported");
-    if (tree_count(variants) == 0 && tree_count(unsupported) > 0)
-        problem_add(&generator->loading->problems, generator->queues->at,
-                    "--replication: no design can run. For %s, %s", tree_name_at(unsupported, 0),
-                    tree_value_at(unsupported, 0)->text);
-}
-
-static bool value_is_carried(const struct tree_node *variants, const char *queue, const char *key,
-                             const struct tree_node *value)
-{
-    for (guint i = 0; i < tree_count(variants); i++) {
-        const struct tree_node *own = tree_get(tree_get(tree_get(tree_value_at(variants, i), "queues"), queue), key);
-        if (own && g_strcmp0(own->text, value->text) == 0)
+    g_autoptr(GPtrArray) publishers = publishers_of(root, queue);
+    for (guint i = 0; i < publishers->len; i++)
+        if (has_text(publishers->pdata[i], "acks", "1"))
             return true;
+    return false;
+}
+
+/* `queue` has standard values, and its `replication`. */
+static enum design design_of_keys(const struct tree_node *queue)
+{
+    if (has_text(queue, "replication", "passive"))
+        return has_text(queue, "confirm-after", "primary") ? DESIGN_PASSIVE_ASYNC : DESIGN_PASSIVE_SYNC;
+    enum design design = 0;
+    while (design < DESIGNS && !has_text(queue, "replication", design_names[design]))
+        design++;
+    return design;
+}
+
+/* A copy of the queue's mapping in the form that design_of_keys() needs. */
+static struct tree_node *queue_resolved(const struct tree_node *root, const char *name)
+{
+    const struct tree_node *written = tree_get(tree_get(root, "queues"), name);
+    struct tree_node *queue = tree_count(written) > 0 ? tree_copy(written) : tree_collection(TREE_MAP, root->at);
+    if (tree_get(queue, "replication") == NULL)
+        tree_put(queue, "replication", tree_text(profile_default_replication(root), queue->at));
+    spelled_map_resolve(IN_QUEUE, queue);
+    return queue;
+}
+
+enum design design_of_queue(const struct tree_node *root, const char *queue)
+{
+    struct tree_node *resolved = queue_resolved(root, queue);
+    enum design design = design_of_keys(resolved);
+    tree_free(resolved);
+    return design == DESIGN_PASSIVE_SYNC && has_leader_acks(root, queue) ? DESIGN_PASSIVE_ASYNC : design;
+}
+
+/* The keys that the word stands for. */
+static struct tree_node *word_resolved(const struct tree_node *word)
+{
+    struct tree_node *keys_meant = tree_collection(TREE_MAP, word->at);
+    tree_put(keys_meant, "replication", tree_copy(word));
+    spelled_map_resolve(IN_QUEUE, keys_meant);
+    return keys_meant;
+}
+
+/* Plain `passive` leaves open when a message is confirmed. */
+static bool names_passive_design(const struct tree_node *keys_meant)
+{
+    return tree_get(keys_meant, "confirm-after") != NULL;
+}
+
+static bool is_plain_passive(const struct tree_node *keys_meant)
+{
+    return has_text(keys_meant, "replication", "passive") && !names_passive_design(keys_meant);
+}
+
+/* ---- switching ---- */
+
+static bool key_contradicts(enum design design, const char *key, const struct tree_node *value)
+{
+    bool confirms = g_str_equal(key, "confirm-after");
+    bool confirms_early = confirms && (g_strcmp0(value->text, "primary") == 0 || g_strcmp0(value->text, "leader") == 0);
+    if (design == DESIGN_PASSIVE_ASYNC)
+        return confirms && !confirms_early;
+    bool delays_copies = g_str_equal(key, "ship") || g_str_equal(key, "fall-back-after");
+    return design == DESIGN_PASSIVE_SYNC && (confirms_early || delays_copies);
+}
+
+struct design_change {
+    enum design before, design;
+    const struct tree_node *meant; /* see word_resolved() */
+    const char *word;
+    struct problems *problems;
+};
+
+static void drop_note(const struct design_change *change, const char *key, const struct tree_node *value)
+{
+    g_autofree char *shown = tree_inline(value);
+    problem_note(change->problems, value->at, true, "changing to 'replication: %s' drops '%s: %s'", change->word, key,
+                 shown);
+}
+
+/* Whether the value stays. `inner` is the key below `key`, or NULL. The file's values were chosen for its own design,
+ * unless that has no replicas, and those of the command line for the new one. */
+static bool value_survives(const struct design_change *change, const char *key, const char *inner,
+                           const struct tree_node *value)
+{
+    bool accepted = replication_accepts(change->meant, key, inner, value);
+    bool for_new_design = value->at.source > 0 || change->before == DESIGN_NONE;
+    bool contradicts = key_contradicts(change->design, key, value);
+    bool stays = for_new_design ? !(contradicts && names_passive_design(change->meant))
+                                : !contradicts && !g_str_equal(key, "confirm-after");
+    if (accepted && stays)
+        return true;
+    bool implied_again = value->text != NULL && has_text(change->meant, key, value->text);
+    if ((accepted || value->at.source > 0) && !implied_again) {
+        g_autofree char *path = g_strjoin(".", key, inner, NULL);
+        drop_note(change, path, value);
     }
     return false;
 }
 
-static void unused_settings_note(const struct generator *generator, const struct tree_node *variants)
+static bool key_survives(const struct design_change *change, const char *key, struct tree_node *value)
 {
-    for (guint i = 0; i < tree_count(generator->queues); i++) {
-        const struct tree_node *queue = tree_value_at(generator->queues, i);
-        for (guint at = 0; at < tree_count(queue); at++) {
-            const char *key = tree_name_at(queue, at);
-            const struct tree_node *value = tree_value_at(queue, at);
-            g_autofree char *shown = tree_inline(value);
-            if (key_moves(key) && !value_is_carried(variants, tree_name_at(generator->queues, i), key, value))
-                problem_note(&generator->loading->problems, value->at, true,
-                             "no design of --replication uses '%s: %s'. To give it to one, add --set "
-                             "variants.DESIGN.queues.%s.%s=VALUE",
-                             key, shown, tree_name_at(generator->queues, i), key);
+    const struct key *row = key_find(IN_QUEUE, key);
+    if (row == NULL || row->with == NULL)
+        return true;
+    if (value->kind != TREE_MAP)
+        return value_survives(change, key, NULL, value);
+    for (guint i = tree_count(value); i-- > 0;) {
+        g_autofree char *inner = g_strdup(tree_name_at(value, i));
+        if (!value_survives(change, key, inner, tree_value_at(value, i)))
+            tree_remove(value, inner);
+    }
+    return tree_count(value) > 0;
+}
+
+/* A producer's `acks` takes precedence over the queue's `confirm-after`, so it would keep the old design. */
+static void acks_reset(const struct design_change *change, struct tree_node *root, const char *queue)
+{
+    g_autoptr(GPtrArray) publishers = publishers_of(root, queue);
+    for (guint i = 0; i < publishers->len; i++) {
+        struct tree_node *publisher = publishers->pdata[i];
+        bool of_leader = has_text(publisher, "acks", "1");
+        if (!of_leader && !has_text(publisher, "acks", "all") && !has_text(publisher, "acks", "-1"))
+            continue;
+        if (tree_get(publisher, "acks")->at.source > 0 && is_plain_passive(change->meant))
+            continue;
+        if (of_leader || change->design == DESIGN_PASSIVE_ASYNC)
+            drop_note(change, "acks", tree_get(publisher, "acks"));
+        tree_put(publisher, "acks", tree_text("auto", tree_get(publisher, "acks")->at));
+    }
+}
+
+void design_switch(struct tree_node *root, const char *queue, struct tree_node *word, struct problems *problems)
+{
+    struct tree_node *map = tree_open(tree_open(root, "queues"), queue), *meant = word_resolved(word);
+    const struct design_change change = {design_of_queue(root, queue), design_of_keys(meant), meant, word->text,
+                                         problems};
+    const char *written =
+        tree_get(map, "replication") != NULL ? stored_tree_text(map, "replication") : profile_default_replication(root);
+    bool stays_passive = is_plain_passive(meant) && g_str_equal(written, "passive");
+    if (change.design == DESIGNS || stays_passive) { /* the loader reports an invalid word */
+        tree_put(map, "replication", word);
+        tree_free(meant);
+        return;
+    }
+    if (change.before == change.design) {
+        spelled_map_resolve(IN_QUEUE, map);
+        tree_put(map, "replication", tree_take(meant, "replication"));
+    } else {
+        for (guint i = tree_count(map); i-- > 0;) {
+            g_autofree char *key = g_strdup(tree_name_at(map, i));
+            if (!key_survives(&change, key, tree_value_at(map, i)))
+                tree_remove(map, key);
         }
+        acks_reset(&change, root, queue);
+        tree_put(map, "replication", tree_copy(word));
     }
+    tree_free(meant);
+    tree_free(word);
 }
 
-static void variants_make(const struct generator *generator, struct tree_node *root, const GPtrArray *chosen)
+void design_impose(struct tree_node *queue, const struct tree_node *word)
 {
-    struct problems *problems = &generator->loading->problems;
-    for (guint i = 0; i < chosen->len; i++) {
-        const struct design *design = chosen->pdata[i];
-        struct tree_node *overlay = design_overlay(generator, design);
-        if (g_str_equal(design->replication, "quorum"))
-            routing_align(generator, overlay);
-        tree_put(tree_open(root, "variants"), design->name, overlay);
-    }
-    for (uint32_t i = 0; problems->sets && problems->sets[i]; i++)
-        if (g_str_has_prefix(problems->sets[i], SET_OF_VARIANT))
-            set_lay(root, problems->sets[i], i + 1, problems);
-    variants_describe(generator, root);
-    unused_settings_note(generator, tree_get(root, "variants"));
-}
-
-static void queue_strip(struct tree_node *queue)
-{
-    const char *replication = stored_tree_text(queue, "replication");
-    bool replicated = *replication != '\0' && !g_str_equal(replication, "none");
-    for (guint i = tree_count(queue); i-- > 0;) {
+    struct tree_node *meant = word_resolved(word);
+    for (guint i = tree_count(queue); names_passive_design(meant) && i-- > 0;) {
         g_autofree char *key = g_strdup(tree_name_at(queue, i));
-        if (key_moves(key) || (!replicated && g_str_equal(key, "replicas")))
+        if (key_contradicts(design_of_keys(meant), key, tree_value_at(queue, i)))
             tree_remove(queue, key);
     }
+    tree_free(meant);
 }
 
-/* The designs are settings of the built-in broker, so any other model becomes a further variant. */
-static void own_model_move(struct tree_node *root, struct tree_node *variants)
+void design_conflicts_note(const struct tree_node *root, struct problems *problems)
 {
-    const char *model = stored_tree_text(root, "model");
-    if (*model == '\0' || g_str_equal(model, "broker"))
-        return;
-    bool is_taken = false;
-    for (size_t i = 0; i < G_N_ELEMENTS(designs); i++)
-        is_taken |= g_str_equal(model, designs[i].name);
-    g_autofree char *name = g_strconcat(is_taken ? "own-" : "", model, NULL);
-    for (const char *const *key = (const char *[]){"model", "model-settings", NULL}; *key; key++)
-        if (tree_get(root, *key))
-            tree_put(tree_open(variants, name), *key, tree_take(root, *key));
-}
-
-void designs_generate(struct loading *loading, struct tree_node *root, const char *list)
-{
-    g_autoptr(GPtrArray) chosen = designs_parse(loading, list);
     const struct tree_node *queues = tree_get(root, "queues");
-    if (problems_any(&loading->problems) || tree_count(queues) == 0)
-        return;
-    if (tree_key(root, "variants"))
-        problem_note(&loading->problems, tree_key(root, "variants")->at, true, "--replication replaces these variants");
-    tree_remove(root, "variants");
-    struct generator generator = {.loading = loading, .queues = tree_copy(queues)};
-    for (guint i = 0; i < tree_count(queues); i++)
-        queue_strip(tree_value_at(queues, i));
-    own_model_move(root, tree_open(root, "variants"));
-    generator.calm = tree_copy(root);
-    tree_remove(generator.calm, "variants");
-    tree_remove(generator.calm, "faults");
-    tree_remove(generator.calm, "expect");
-    generator.base = scenario_try(loading, generator.calm, NULL);
-    if (generator.base) /* otherwise, the loader reports why not */
-        variants_make(&generator, root, chosen);
-    g_clear_pointer(&generator.base, scenario_free);
-    tree_free(generator.calm);
-    tree_free(generator.queues);
+    for (guint i = 0; i < tree_count(queues); i++) {
+        const struct tree_node *queue = tree_value_at(queues, i);
+        bool says_sync = has_text(queue, "replication", design_names[DESIGN_PASSIVE_SYNC]);
+        if (!says_sync && !has_text(queue, "replication", design_names[DESIGN_PASSIVE_ASYNC]))
+            continue;
+        enum design actual = design_of_queue(root, tree_name_at(queues, i));
+        if (!has_text(queue, "replication", design_names[actual]))
+            problem_note(problems, tree_get(queue, "replication")->at, true, "this queue is %s, because of %s",
+                         design_names[actual], tree_get(queue, "confirm-after") ? "its 'confirm-after'" : "'acks: 1'");
+    }
 }

@@ -23,6 +23,8 @@ char *evidence_shortened(const char *line);
 /* Names a setting that the profile's broker lacks: "RabbitMQ 4.2.5 has no 'replication: passive'". NULL: the
  * broker has everything, or there is no profile. */
 const char *evidence_lack(const struct scenario *scenario);
+/* Whether that is the design of a queue. */
+bool evidence_lacks_design(const struct scenario *scenario);
 
 /* A sentence (char*) for each figure that runs have made doubtful: they met a rule that crashq lacks, or a fault of a
  * recording that differs from its prediction. `injected` is by fault. `unmet`: bits of enum profile_situation that the

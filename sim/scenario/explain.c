@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "models/contract/contract.h"
+#include "sim/scenario/designs.h"
 #include "sim/scenario/detector_list.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
@@ -55,6 +56,8 @@ static char *default_text(const struct scenario *scenario, const struct key *key
     bool passive = queue && queue->replication == REPLICATION_PASSIVE;
     if (queue && g_str_equal(key->name, "replicas"))
         return g_strdup_printf("%u", bits_count(queue->replicas));
+    if (queue && queue->replication == REPLICATION_ACTIVE && g_str_equal(key->name, "confirm-after"))
+        return g_strdup(active_confirm_after(bits_count(queue->replicas)));
     if (queue && g_str_equal(key->name, "recovery"))
         return g_strdup(passive ? "passive" : "active");
     if (queue && queue->is_log && g_str_equal(key->name, "deliver-after"))

@@ -8,6 +8,7 @@
 #include "models/base/units.h"
 #include "sim/scenario/changing_load.h"
 #include "sim/scenario/consumer_type.h"
+#include "sim/scenario/designs.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/fault_sets.h"
 #include "sim/scenario/formats.h"
@@ -168,11 +169,15 @@ void scenario_read(struct loading *loading, const struct tree_node *written)
     scenario->has_fault_set = fault_set_is_selected(written);
     struct tree_node *plain = fault_set_apply(loading, written);
     written = plain ? plain : written;
+    design_conflicts_note(written, &loading->problems);
     struct tree_node *resolved = spellings_resolve(written, &loading->problems);
     written = resolved ? resolved : written;
     struct tree_node *filled = load_profile(loading, written);
-    struct tree_node *scaled = scale_apply(loading, filled ? filled : written);
-    const struct tree_node *root = scaled ? scaled : filled ? filled : written;
+    written = filled ? filled : written;
+    struct tree_node *designed = design_defaults_fill(loading, written);
+    written = designed ? designed : written;
+    struct tree_node *scaled = scale_apply(loading, written);
+    const struct tree_node *root = scaled ? scaled : written;
     sections_read(loading, root);
     bool valid = !problems_any(&loading->problems);
     bool fills = loading->filled || (!loading->bare && (scenario->profile || !loading->problems.point));
@@ -181,6 +186,7 @@ void scenario_read(struct loading *loading, const struct tree_node *written)
     if (valid && !loading->bare && scenario->profile)
         scenario->evidence = evidence_find(scenario, root, scenario->tree, loading->served);
     tree_free(scaled);
+    tree_free(designed);
     tree_free(filled);
     tree_free(resolved);
     tree_free(plain);

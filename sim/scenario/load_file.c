@@ -69,7 +69,7 @@ static GPtrArray *attempt_load(struct attempt attempt, const char *bytes, gsize 
     if (tree_count(root) > 0 && attempt.selection.faults)
         faults_remove(root);
     if (tree_count(root) > 0 && attempt.selection.replication)
-        designs_generate(loading, root, attempt.selection.replication);
+        designs_generate(loading, root, attempt.selection.replication, attempt.selection.faults != NULL);
     if (tree_count(root) > 0 && attempt.selection.faults && !problems_any(&loading->problems))
         fault_sets_select(loading, root, &attempt.selection, shared);
     else if (tree_count(root) > 0 && !problems_any(&loading->problems))

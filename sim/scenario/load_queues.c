@@ -6,12 +6,13 @@
 
 #include "models/base/units.h"
 #include "models/contract/contract.h"
+#include "sim/scenario/designs.h"
 #include "sim/scenario/load_zones.h"
 #include "sim/scenario/key_advice.h"
 #include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profile_limits.h"
 #include "sim/scenario/value.h"
 
 const char *const confirm_after_passive = "primary|one|all", *const confirm_after_active = "one|majority|all";
@@ -109,7 +110,7 @@ static void election_read(struct loading *loading, const struct tree_node *map, 
 static void quorum_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue)
 {
     const struct profile *profile = loading->scenario->profile;
-    queue->in_memory = !queue->durable && profile && profile->in_memory;
+    queue->in_memory = !queue->durable && profile && (profile_rules(profile, DESIGN_QUORUM) & RULE_IN_MEMORY) != 0;
     if (!queue->durable && !queue->in_memory)
         problem_add(&loading->problems, tree_get(map, "durable")->at,
                     "a quorum queue is always durable: remove 'durable: false'");
@@ -149,7 +150,8 @@ static uint32_t replicas_read(struct loading *loading, const struct tree_node *n
                               const struct tree_node *replication)
 {
     uint32_t nodes = scenario_brokers(loading->scenario);
-    uint64_t count = nodes;
+    bool active = g_str_equal(replication->text, "active");
+    uint64_t count = active ? MIN(nodes, ACTIVE_REPLICAS_MAX) : nodes;
     const char *text = node ? bind_text(loading, node, "replicas") : NULL;
     char *problem = text ? value_count(text, &count) : NULL;
     if (!problem && count > nodes)
@@ -159,7 +161,7 @@ static uint32_t replicas_read(struct loading *loading, const struct tree_node *n
         problem = g_strdup("a replicated queue needs more than one node: write for example cluster: {nodes: 3}");
     else if (!problem && count < 2)
         problem = g_strdup("a replicated queue needs at least 2 replicas: for one, write 'replication: none'");
-    else if (!problem && g_str_equal(replication->text, "active") && count > ACTIVE_REPLICAS_MAX)
+    else if (!problem && active && count > ACTIVE_REPLICAS_MAX)
         problem = g_strdup_printf("an active queue can have at most %u replicas: write 'replicas: %u'",
                                   ACTIVE_REPLICAS_MAX, ACTIVE_REPLICAS_MAX);
     else if (!problem && count > REPLICAS_MAX)
@@ -179,7 +181,9 @@ static void confirm_after_read(struct loading *loading, const struct tree_node *
         queue->confirm_after = word_read(loading, node, "confirm-after", confirm_after_passive, CONFIRM_AFTER_ALL);
         return;
     }
-    uint8_t after = word_read(loading, node, "confirm-after", confirm_after_active, ALL);
+    uint8_t usual = MAJORITY;
+    g_free(value_word(active_confirm_after(replicas), confirm_after_active, &usual));
+    uint8_t after = word_read(loading, node, "confirm-after", confirm_after_active, usual);
     queue->acks_needed = after == ONE ? 1 : after == MAJORITY ? replicas / 2 + 1 : 0;
 }
 

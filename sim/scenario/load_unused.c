@@ -7,7 +7,6 @@
 #include "models/base/units.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/active_rejections.h"
-#include "sim/scenario/designs.h"
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/profile.h"
@@ -449,8 +448,9 @@ static void exchanges_note(struct loading *loading, const struct tree_node *exch
 }
 
 /* Each replica of an active queue delivers every message. */
-static void duplicates_note(struct loading *loading, const struct tree_node *queues)
+static void duplicates_note(struct loading *loading, const struct tree_node *root)
 {
+    const struct tree_node *queues = tree_get(root, "queues");
     const struct scenario *scenario = loading->scenario;
     for (uint32_t i = 0; i < scenario->consumer_count; i++) {
         const struct scenario_consumer *consumer = &scenario->consumers[i];
@@ -458,10 +458,11 @@ static void duplicates_note(struct loading *loading, const struct tree_node *que
         if (queue->replication != REPLICATION_ACTIVE)
             continue;
         const struct tree_node *map = g_ptr_array_index(queues->items, 2 * consumer->queue + 1);
-        if (consumer->dedupe_window == 0)
+        const struct tree_node *shared = tree_get(tree_get(tree_entry(root, "consumers", i), "dedupe"), "shared");
+        if (shared != NULL && shared->at.line == 0 && !consumer->store.shared) /* see design_defaults.c */
             problem_note(&loading->problems, tree_get(map, "replication")->at, true,
-                         "consumer '%s' processes each message once per replica: add 'dedupe: %s' to the consumer",
-                         consumer->name, consumer_has_rivals(scenario, consumer) ? "{shared: true}" : "{}");
+                         "several workers of '%s' can process the same message, because they cannot share a 'dedupe' "
+                         "store %s", consumer->name, consumer->ack_every > 1 ? "with 'ack-every'" : "in a real run");
         if (consumer_rejects_copies(scenario, consumer) && !active_queue_drops(scenario, consumer->queue))
             problem_note(&loading->problems, tree_get(map, "replication")->at, true,
                          "consumer '%s' rejects only one replica's copy, so no message counts as dropped: that needs "
@@ -534,7 +535,7 @@ void load_unused(struct loading *loading, const struct tree_node *root)
     exchanges_note(loading, tree_get(root, "exchanges"));
     named_apply(loading, IN_PRODUCER, tree_get(root, "producers"));
     named_apply(loading, IN_CONSUMER, tree_get(root, "consumers"));
-    duplicates_note(loading, tree_get(root, "queues"));
+    duplicates_note(loading, root);
     damage_note(loading);
     for (uint32_t i = 0; i < loading->scenario->fault_count; i++)
         coincidence_note(loading, &loading->scenario->faults[i]);

@@ -8,6 +8,7 @@
  * the rest of the path is the path of a measure. */
 #include <string.h>
 
+#include "sim/scenario/designs.h"
 #include "sim/scenario/detector_list.h"
 #include "sim/scenario/formats.h"
 #include "sim/scenario/letter_case.h"
@@ -27,6 +28,8 @@ struct walk {
     const struct tree_node *file; /* the tree that defines the names in an overlay; NULL: the changed tree does */
     bool replaces;                /* replace existing values only; for overlays, whose other keys come from the file */
     struct tree_node *value;      /* to be stored; NULL afterwards */
+    struct tree_node *holder;     /* of a --set: the scenario or variant that the walk is in; otherwise NULL */
+    const char *entry;            /* the name of the last entry that it entered, such as a queue */
 };
 
 static struct place place_at(const struct walk *walk, uint32_t offset)
@@ -92,6 +95,9 @@ static void walk_named(struct walk *walk, const struct key *key, struct tree_nod
     if (name) {
         struct tree_node *entry = mapping_under(walk, map, name);
         walk->next++;
+        walk->entry = name;
+        if (walk->holder && key->inner == IN_SCENARIO)
+            walk->holder = entry;
         if (entry)
             walk_keys(walk, key->inner, entry);
         return;
@@ -248,6 +254,15 @@ static void walk_into(struct walk *walk, const struct key *key, struct tree_node
         walk_keys(walk, key->inner, inner);
 }
 
+/* A design consists of several keys, so a --set of `replication` replaces them all. */
+static void design_put(struct walk *walk, struct tree_node *queue)
+{
+    if (walk->replaces && !tree_get(queue, "replication"))
+        design_impose(queue, walk->value);
+    else
+        design_switch(walk->holder, walk->entry, g_steal_pointer(&walk->value), walk->problems);
+}
+
 static void walk_keys(struct walk *walk, enum key_place place, struct tree_node *map)
 {
     const struct key *key = key_find_loosely(place, part(walk)->text);
@@ -262,6 +277,8 @@ static void walk_keys(struct walk *walk, enum key_place place, struct tree_node 
         const char *name = other_key_advice(place, rest) != NULL ? rest : part(walk)->text;
         g_autofree char *shown = problem_shown(name), *hint = key_hint(place, name);
         problem_add(walk->problems, at, "unknown key '%s'%s", shown, hint);
+    } else if (is_last(walk) && walk->holder && key == key_find(IN_QUEUE, "replication")) {
+        design_put(walk, map);
     } else if (is_last(walk)) {
         if (!walk->file && !walk->replaces)
             alternatives_remove(place, map, key->name);
@@ -362,7 +379,8 @@ static void lay(struct tree_node *root, const char *text, uint32_t source, struc
                             .path = path_at(paths, i)->text,
                             .value = tree_copy(value),
                             .file = how.file,
-                            .replaces = how.replaces};
+                            .replaces = how.replaces,
+                            .holder = root};
         walk_path(walk, root);
     }
     tree_free(value);

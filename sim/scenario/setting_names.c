@@ -1,136 +1,21 @@
 /* Translates a scenario's key and value into the setting of a real broker, so that a report can tell an operator which
- * setting to change. For example, `cluster.client-detector.timeout: 10s` becomes RabbitMQ's `heartbeat = 10`. */
+ * setting to change. For example, `cluster.client-detector.timeout: 10s` becomes RabbitMQ's `heartbeat = 10`. The
+ * settings are listed in profile_limits.c. */
 #include "sim/scenario/setting_names.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "models/base/units.h"
+#include "sim/scenario/path.h"
 #include "sim/scenario/path_patterns.h"
-#include "sim/scenario/profile.h"
 #include "sim/scenario/tree.h"
 #include "sim/scenario/value.h"
 
 #define NO_VALUE " has no value for " /* between a real setting and a value that it cannot have */
-#define LIMIT "policy and argument of the queue, of which the lower one wins"
-
-static const struct setting {
-    const char *profiles, *path; /* patterns */
-    const char *name, *place;
-    const char *words;    /* "ours=theirs ours=theirs" */
-    int64_t step_ns;      /* durations: the value of ours for which theirs is 1 */
-    int more;             /* theirs is higher by this */
-    uint64_t least, most; /* of their number; 0: no limit */
-    unsigned flags;       /* enum setting_flag */
-} settings[] = {
-    {"rabbitmq-*", "cluster.client-detector.timeout", "heartbeat", "rabbitmq.conf and the client, seconds", "never=0",
-     .step_ns = NS_PER_S, .flags = SETTING_IN_RABBITMQ_CONF | SETTING_OF_CLIENT},
-    {"rabbitmq-*", "*.heartbeat-timeout", "heartbeat", "the client, seconds", "never=0", .step_ns = NS_PER_S,
-     .flags = SETTING_OF_CLIENT},
-    {"rabbitmq-*", "cluster.detector*.timeout", "net_ticktime", "rabbitmq.conf, seconds", .step_ns = NS_PER_S / 4,
-     .flags = SETTING_IN_RABBITMQ_CONF},
-    {"rabbitmq-*", "cluster.detector*.poll", "poll_interval", "aten in advanced.config, milliseconds",
-     .step_ns = NS_PER_MS},
-    {"rabbitmq-*", "queues.*.call-timeout", "net_ticktime", "rabbitmq.conf, seconds; a call waits 5 s longer",
-     .step_ns = NS_PER_S, .more = -5, .least = 1, .most = INT32_MAX, .flags = SETTING_IN_RABBITMQ_CONF},
-    {"rabbitmq-3.*", "cluster.partition-handling", "cluster_partition_handling", "rabbitmq.conf",
-     .words = "ignore=ignore pause-minority=pause_minority", .flags = SETTING_IN_RABBITMQ_CONF},
-    {"rabbitmq-*", "queues.*.replication", "x-queue-type", "argument of the queue",
-     .words = "none=classic quorum=quorum", .flags = SETTING_NEEDS_NEW_QUEUE},
-    {"rabbitmq-*", "queues.*.replicas", "x-quorum-initial-group-size", .place = "argument of a quorum queue",
-     .flags = SETTING_NEEDS_NEW_QUEUE},
-    {"rabbitmq-3.*", "queues.*.delivery-limit", "delivery-limit", "policy of a quorum queue",
-     .words = "unlimited=unset"},
-    {"rabbitmq-*", "queues.*.delivery-limit", "delivery-limit", "policy of a quorum queue", .words = "unlimited=-1"},
-    {"*mq*", "queues.*.ttl", "message-ttl", LIMIT ", milliseconds", "never=unset", .step_ns = NS_PER_MS},
-    {"*mq*", "queues.*.max-length", "max-length", LIMIT, .words = "unlimited=unset"},
-    {"*mq*", "queues.*.max-bytes", "max-length-bytes", LIMIT, .words = "unlimited=unset"},
-    {"*mq*", "queues.*.durable", "durable", "declaration of the queue", .words = "true=true false=false",
-     .flags = SETTING_NEEDS_NEW_QUEUE},
-    {"*mq*", "producers.*.persistent", "delivery_mode", "the producer", .words = "false=1 true=2",
-     .flags = SETTING_OF_PRODUCER},
-    {"*mq*", "producers.*.ttl", "expiration", "the producer, milliseconds", "never=unset", .step_ns = NS_PER_MS,
-     .flags = SETTING_OF_PRODUCER},
-    {"*mq*", "consumers.*.ack", "no_ack", "basic.consume", .words = "manual=false auto=true"},
-    {"rabbitmq-3.*", "queues.*.catch-up", "ha-sync-mode", "policy", .words = "false=manual true=automatic"},
-    {"*mq*", "queues.*.overflow", "overflow", "policy", .words = "drop-head=drop-head reject=reject-publish"},
-    {"rabbitmq-*", "queues.*.consumer-timeout", "consumer_timeout", "rabbitmq.conf, milliseconds", .step_ns = NS_PER_MS,
-     .flags = SETTING_IN_RABBITMQ_CONF},
-    {"rabbitmq-*", "queues.*.dead-letter.strategy", "dead-letter-strategy", "policy of a quorum queue",
-     .words = "at-most-once=at-most-once at-least-once=at-least-once"},
-    {"nats-*", "queues.*.consumer-timeout", "ack_wait", "the consumer, nanoseconds", .step_ns = 1,
-     .flags = SETTING_OF_CONSUMER},
-    {"*mq*", "consumers.*.prefetch", "prefetch_count", "basic.qos", .words = "unlimited=0"},
-    {"lavinmq", "cluster.client-detector.timeout", "heartbeat", "lavinmq.ini and the client, seconds", "never=0",
-     .step_ns = NS_PER_S, .flags = SETTING_IN_LAVINMQ_AMQP | SETTING_OF_CLIENT},
-    {"lavinmq", "*.heartbeat-timeout", "heartbeat", "the client, seconds", "never=0", .step_ns = NS_PER_S,
-     .flags = SETTING_OF_CLIENT},
-    {"lavinmq", "queues.*.replicas", "enabled", "lavinmq.ini, section clustering, which needs etcd",
-     .words = "1=false 2=true 3=true", .most = 3, .flags = SETTING_IN_LAVINMQ_CLUSTERING},
-    {"lavinmq", "queues.*.delivery-limit", "delivery-limit", LIMIT, .words = "unlimited=unset"},
-    {"nats-*", "*.heartbeat-timeout", "ping interval", "the client, seconds", .step_ns = NS_PER_S,
-     .flags = SETTING_OF_CLIENT},
-    {"nats-*", "consumers.*.ack", "ack_policy", "the consumer, which must be recreated",
-     .words = "manual=explicit auto=none", .flags = SETTING_OF_CONSUMER},
-    {"nats-*", "queues.*.replicas", "num_replicas", .place = "the stream", .flags = SETTING_OF_STREAM},
-    {"nats-*", "cluster.client-detector.timeout", "ping interval", "the client, seconds", .step_ns = NS_PER_S,
-     .flags = SETTING_OF_CLIENT},
-    {"nats-*", "queues.*.ttl", "max_age", "the stream", "never=0", .step_ns = 1, .flags = SETTING_OF_STREAM},
-    {"nats-*", "queues.*.max-length", "max_msgs", "the stream", .words = "unlimited=-1", .flags = SETTING_OF_STREAM},
-    {"nats-*", "queues.*.max-bytes", "max_bytes", "the stream", .words = "unlimited=-1", .flags = SETTING_OF_STREAM},
-    {"nats-*", "queues.*.durable", "storage", "a new stream", .words = "false=memory true=file"},
-    {"nats-*", "queues.*.fsync", "sync_interval", "jetstream in the server's file", .words = "each=always"},
-    {"nats-*", "queues.*.delivery-limit", "max_deliver", "the consumer; it also counts the first delivery",
-     "unlimited=-1", .more = 1, .flags = SETTING_OF_CONSUMER},
-    {"nats-*", "consumers.*.prefetch", "max_ack_pending", "the consumer; multiply it by the number of clients",
-     .words = "unlimited=-1", .flags = SETTING_OF_CONSUMER},
-    {"kafka*", "queues.*.replicas", "replication.factor", .place = "the topic", .flags = SETTING_OF_TOPIC},
-    {"kafka*", "cluster.offset-replicas", "offsets.topic.replication.factor",
-     .place = "the brokers, and the topic __consumer_offsets"},
-    {"kafka*", "queues.*.min-in-sync", "min.insync.replicas", .place = "the topic", .flags = SETTING_OF_TOPIC},
-    {"kafka*", "queues.*.fsync", "flush.messages", "the topic", .words = "each=1 never=unset",
-     .flags = SETTING_OF_TOPIC},
-    {"kafka*", "queues.*.partitions", "partitions", .place = "the topic; kafka-topics.sh can only add some"},
-    {"kafka*", "queues.*.retention.time", "retention.ms", "the topic", "unlimited=-1", .step_ns = NS_PER_MS,
-     .flags = SETTING_OF_TOPIC},
-    {"kafka*", "queues.*.retention.segment-time", "segment.ms", "the topic", .step_ns = NS_PER_MS, .least = 1,
-     .flags = SETTING_OF_TOPIC},
-    {"kafka*", "queues.*.election.kind", "unclean.leader.election.enable", "the topic",
-     .words = "clean=false unclean=true", .flags = SETTING_OF_TOPIC},
-    {"kafka-4", "queues.*.election.eligible", "eligible.leader.replicas.version", "kafka-features.sh",
-     .words = "false=0 true=1"},
-    {"kafka*", "queues.*.lag-timeout", "replica.lag.time.max.ms", "the brokers", .step_ns = NS_PER_MS, .least = 500,
-     /* KafkaConfig.scala in 4.1.0: replica.fetch.wait.max.ms */ .most = INT32_MAX},
-    {"kafka*", "queues.*.confirm-after", "acks", "the producer", .words = "primary=1 all=all",
-     .flags = SETTING_OF_PRODUCER},
-    {"kafka*", "producers.*.acks", "acks", "the producer", .words = "0=0 1=1 all=all", .flags = SETTING_OF_PRODUCER},
-    {"kafka*", "producers.*.idempotent", "enable.idempotence", "the producer", .words = "false=false true=true",
-     .flags = SETTING_OF_PRODUCER},
-    {"kafka*", "producers.*.retry.attempts", "retries", "the producer", "unlimited=2147483647", .more = -1,
-     .most = INT32_MAX, .flags = SETTING_OF_PRODUCER},
-    {"kafka*", "producers.*.retry.ack-timeout", "request.timeout.ms", "a producer with librdkafka",
-     .step_ns = NS_PER_MS, .least = 1, .most = 900000},
-    {"kafka*", "consumers.*.session-timeout", "session.timeout.ms", "the consumer; brokers accept 6 s to 30 min",
-     .step_ns = NS_PER_MS, .least = 6000, .most = 1800000,
-     .flags = SETTING_OF_CONSUMER | SETTING_LIMITED_BY_BROKER}, /* GroupCoordinatorConfig.java in 4.1.0 */
-    {"kafka*", "consumers.*.heartbeat-interval", "heartbeat.interval.ms", "the consumer", .step_ns = NS_PER_MS,
-     .flags = SETTING_OF_CONSUMER},
-    {"kafka*", "consumers.*.heartbeat-timeout", "request.timeout.ms",
-     "the Java consumer; socket.timeout.ms in librdkafka", .step_ns = NS_PER_MS, .least = 10, .most = 300000},
-    {"kafka*", "cluster.client-detector.alpha", "request.timeout.ms", "the Java clients", .step_ns = NS_PER_MS},
-    {"kafka*", "consumers.*.poll-timeout", "max.poll.interval.ms", "the consumer", .step_ns = NS_PER_MS,
-     .flags = SETTING_OF_CONSUMER},
-    {"kafka*", "consumers.*.poll-records", "max.poll.records", .place = "the Java consumer"},
-    {"kafka*", "consumers.*.commit", "enable.auto.commit", "the consumer", .words = "auto=true manual=false",
-     .flags = SETTING_OF_CONSUMER},
-    {"kafka*", "consumers.*.commit-interval", "auto.commit.interval.ms", "the consumer", .step_ns = NS_PER_MS,
-     .flags = SETTING_OF_CONSUMER},
-    {"kafka*", "consumers.*.offset-reset", "auto.offset.reset", "the consumer",
-     .words = "earliest=earliest latest=latest", .flags = SETTING_OF_CONSUMER},
-};
 
 /* NULL: the setting has no such value. */
-static char *value_translate(const struct setting *setting, const char *value)
+static char *value_translate(const struct broker_setting *setting, const char *value)
 {
     g_auto(GStrv) words = g_strsplit_set(setting->words ? setting->words : "", " =", -1);
     for (size_t i = 0; words[i]; i += 2)
@@ -145,27 +30,58 @@ static char *value_translate(const struct setting *setting, const char *value)
     return theirs < setting->least || (setting->most != 0 && theirs > setting->most) ? NULL : decimal_text(theirs, 0);
 }
 
+/* The bit of the design of the queue that the path names; 0: it names none. No setting depends on whether a passive
+ * queue is synchronous. */
+static unsigned design_bit_at(const struct scenario *scenario, const char *path)
+{
+    g_autofree char *problem = NULL;
+    g_autoptr(GArray) parts = path_split(path, &(uint32_t){0}, &problem);
+    if (parts == NULL || parts->len < 3 || !g_str_equal(path_at(parts, 0)->text, "queues"))
+        return 0;
+    for (const struct scenario_queue *it = scenario->queues; it < scenario->queues + scenario->queue_count; it++) {
+        if (!path_names_equal(it->name, path_at(parts, 1)->text))
+            continue;
+        if (it->replication == REPLICATION_PASSIVE)
+            return 1U << (it->quorum ? DESIGN_QUORUM : DESIGN_PASSIVE_SYNC);
+        return 1U << DESIGN_NONE; /* each replica of an active queue is an unreplicated queue to its node */
+    }
+    return 0;
+}
+
+/* The row for this path. `ret_lacked`: its queue has no such setting. A later row serves only another type of queue, so
+ * it must be another setting. */
+static const struct broker_setting *setting_find(const struct scenario *scenario, const char *path, bool *ret_lacked)
+{
+    g_autofree char *dashed = g_strdelimit(path_without_name(path), "_", '-');
+    unsigned design = design_bit_at(scenario, path);
+    const struct broker_setting *first = NULL;
+    *ret_lacked = false;
+    for (const struct broker_setting *it = broker_settings; scenario->profile != NULL && it->path != NULL; it++) {
+        if (!g_pattern_match_simple(it->profiles, scenario->profile->name) || !g_pattern_match_simple(it->path, dashed))
+            continue;
+        if ((it->except & design) == 0 && (first == NULL || !g_str_equal(first->name, it->name)))
+            return it;
+        first = first != NULL ? first : it;
+    }
+    *ret_lacked = first != NULL;
+    return first;
+}
+
 bool profile_setting_find(const struct scenario *scenario, const char *path, const char *value,
                           struct real_setting *ret_setting)
 {
-    g_autofree char *dashed = g_strdelimit(path_without_name(path), "_", '-');
-    for (size_t i = 0; scenario->profile && i < G_N_ELEMENTS(settings); i++) {
-        const struct setting *setting = &settings[i];
-        if (!g_pattern_match_simple(setting->profiles, scenario->profile->name) ||
-            !g_pattern_match_simple(setting->path, dashed))
-            continue;
+    const struct broker_setting *setting = setting_find(scenario, path, &(bool){false});
+    if (setting != NULL)
         *ret_setting =
             (struct real_setting){setting->name, setting->place, value_translate(setting, value), setting->flags};
-        return true;
-    }
-    return false;
+    return setting != NULL;
 }
 
 bool setting_has_flag(const char *path, enum setting_flag flag)
 {
     g_autofree char *dashed = g_strdelimit(path_without_name(path), "_", '-');
-    for (size_t i = 0; i < G_N_ELEMENTS(settings); i++)
-        if ((settings[i].flags & flag) != 0 && g_pattern_match_simple(settings[i].path, dashed))
+    for (const struct broker_setting *it = broker_settings; it->path != NULL; it++)
+        if ((it->flags & flag) != 0 && g_pattern_match_simple(it->path, dashed))
             return true;
     return false;
 }
@@ -175,20 +91,9 @@ bool setting_has_flag(const char *path, enum setting_flag flag)
  * The Java producer refuses to start unless delivery.timeout.ms >= linger.ms + request.timeout.ms (KafkaProducer.java:
  * configureDeliveryTimeout, in 4.1.0). The simulated producer, too, ends a request at the deadline. librdkafka needs
  * only message.timeout.ms > linger.ms, and has a range for each setting (rdkafka_conf.c, in 2.0.2). */
-enum { DEADLINE, REQUEST, LINGER, TIMEOUTS };
+static const char *const paths[KAFKA_TIMEOUTS] = {"deadline", "retry.timeout", "batch.linger"};
 
-static const char *const paths[TIMEOUTS] = {"deadline", "retry.timeout", "batch.linger"};
-
-static const struct limit {
-    const char *name;
-    int64_t least_ms, most_ms;
-} java[TIMEOUTS] = {{"delivery.timeout.ms", 1, INT32_MAX},
-                    {"request.timeout.ms", 1, INT32_MAX},
-                    {"linger.ms", 0, INT32_MAX}},
-  librdkafka[TIMEOUTS] = {
-      {"message.timeout.ms", 0, INT32_MAX}, {"socket.timeout.ms", 10, 300000}, {"linger.ms", 0, 900000}};
-
-static bool is_within(const struct limit *limit, int64_t ns)
+static bool is_within(const struct timeout_range *limit, int64_t ns)
 {
     return ns % NS_PER_MS == 0 && ns / NS_PER_MS >= limit->least_ms && ns / NS_PER_MS <= limit->most_ms;
 }
@@ -216,22 +121,22 @@ static char *producer_text(const struct scenario *scenario, uint32_t index, unsi
 {
     const struct scenario_producer *producer = &scenario->producers[index];
     bool is_java = !uses_librdkafka(scenario, "producers", index);
-    const struct limit *limits = is_java ? java : librdkafka;
-    int64_t ns[TIMEOUTS] = {producer->deadline_ns, producer->retry_timeout_ns, producer->linger_ns};
+    const struct timeout_range *limits = is_java ? java_timeouts : librdkafka_timeouts;
+    int64_t ns[KAFKA_TIMEOUTS] = {producer->deadline_ns, producer->retry_timeout_ns, producer->linger_ns};
     g_autofree char *problem = value_duration(value, &ns[which]); /* a word for 0 */
     if (problem != NULL)
         ns[which] = 0;
-    int64_t room_ns = ns[DEADLINE] == 0 ? NS_NEVER : ns[DEADLINE] - ns[LINGER];
-    bool lowered = is_java && ns[DEADLINE] != 0 && (ns[REQUEST] == 0 || ns[REQUEST] > room_ns);
+    int64_t room_ns = ns[KAFKA_DEADLINE] == 0 ? NS_NEVER : ns[KAFKA_DEADLINE] - ns[KAFKA_LINGER];
+    bool lowered = is_java && ns[KAFKA_DEADLINE] != 0 && (ns[KAFKA_REQUEST] == 0 || ns[KAFKA_REQUEST] > room_ns);
     if (lowered)
-        ns[REQUEST] = room_ns - room_ns % NS_PER_MS;
+        ns[KAFKA_REQUEST] = room_ns - room_ns % NS_PER_MS;
     *ret_refused = room_ns < NS_PER_MS || !is_within(&limits[which], ns[which]);
     if (*ret_refused)
         return g_strdup_printf("%s (the producer)" NO_VALUE "%s", limits[which].name, value);
     GString *text = g_string_new(NULL);
     g_string_printf(text, "%s = %" PRId64, limits[which].name, ns[which] / NS_PER_MS);
-    if (lowered && which != REQUEST)
-        g_string_append_printf(text, " and %s = %" PRId64, limits[REQUEST].name, ns[REQUEST] / NS_PER_MS);
+    if (lowered && which != KAFKA_REQUEST)
+        g_string_append_printf(text, " and %s = %" PRId64, limits[KAFKA_REQUEST].name, ns[KAFKA_REQUEST] / NS_PER_MS);
     g_string_append(text, lowered ? " (the producer; a request and linger.ms must fit into the delivery timeout)"
                                   : " (the producer)");
     return g_string_free(text, FALSE);
@@ -240,7 +145,7 @@ static char *producer_text(const struct scenario *scenario, uint32_t index, unsi
 /* The session is the interval and alpha together. */
 static char *session_text(const struct detector_config *detector, const char *value, bool *ret_refused)
 {
-    static const struct limit limit = {"broker.session.timeout.ms", 1, INT32_MAX};
+    static const struct timeout_range limit = {"broker.session.timeout.ms", 1, INT32_MAX};
     int64_t session_ns = ns_later(detector->interval_ns, detector->alpha_ns);
     *ret_refused = detector->kind != DETECTOR_FRESHNESS || !is_within(&limit, detector->interval_ns) ||
                    !is_within(&limit, session_ns) || session_ns < 2 * detector->interval_ns;
@@ -260,7 +165,7 @@ static char *kafka_timeout_text(const struct scenario *scenario, const char *pat
     if (g_str_equal(path, "cluster.detector.interval") || g_str_equal(path, "cluster.detector.alpha"))
         return session_text(&scenario->detector, value, ret_refused);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        for (unsigned which = 0; which < TIMEOUTS; which++) {
+        for (unsigned which = 0; which < KAFKA_TIMEOUTS; which++) {
             g_autofree char *own = g_strdup_printf("producers.%s.%s", scenario->producers[i].name, paths[which]);
             if (g_str_equal(g_strdelimit(own, "_", '-'), path))
                 return producer_text(scenario, i, which, value, ret_refused);
@@ -297,9 +202,40 @@ char *profile_setting_text(const struct scenario *scenario, const char *path, co
     return real_setting_text(scenario, path, value, &(bool){false});
 }
 
+/* NULL: the queue has the setting, or the value needs none. */
+static char *lack_text(const struct scenario *scenario, const char *path, const char *value)
+{
+    bool lacked;
+    const struct broker_setting *setting = setting_find(scenario, path, &lacked);
+    g_autofree char *theirs = lacked ? value_translate(setting, value) : NULL;
+    if (theirs == NULL || g_strcmp0(setting->unset, value) == 0)
+        return NULL;
+    g_autofree char *release = profile_release(scenario->profile);
+    return g_strdup_printf("such a queue of %s has no %s", release, setting->name);
+}
+
 char *profile_setting_refusal(const struct scenario *scenario, const char *path, const char *value)
 {
     bool refused = false;
     g_autofree char *text = g_ascii_isdigit(*value) ? real_setting_text(scenario, path, value, &refused) : NULL;
-    return refused ? g_steal_pointer(&text) : NULL;
+    return refused ? g_steal_pointer(&text) : lack_text(scenario, path, value);
+}
+
+/* The clients, the dependencies and the hardware are the user's own, so they need no setting of the broker. */
+static bool is_users_own(const char *path)
+{
+    return !path_matches(path, "cluster.** queues.**") ||
+           path_matches(path, "cluster.nodes|memory cluster.disk.capacity");
+}
+
+enum setting_support profile_setting_support(const struct scenario *scenario, const char *path, const char *value)
+{
+    if (scenario->profile == NULL)
+        return SUPPORT_SETTING;
+    bool refused = false;
+    g_autofree char *text = real_setting_text(scenario, path, value, &refused);
+    g_autofree char *lack = lack_text(scenario, path, value);
+    if (text == NULL)
+        return is_users_own(path) ? SUPPORT_USERS_OWN : SUPPORT_NONE;
+    return refused || lack != NULL ? SUPPORT_NONE : SUPPORT_SETTING;
 }

@@ -3,6 +3,7 @@
 #ifndef CRASHQ_SCENARIO_SETTING_NAMES_H
 #define CRASHQ_SCENARIO_SETTING_NAMES_H
 
+#include "sim/scenario/profile_limits.h"
 #include "sim/scenario/scenario.h"
 
 /* For "cluster.client-detector.timeout" and "10s": "heartbeat = 10 (rabbitmq.conf and the client, seconds)". NULL: the
@@ -10,24 +11,21 @@
  *
  * Some settings limit each other, so the scenario must already have all values that change with this one. */
 char *profile_setting_text(const struct scenario *scenario, const char *path, const char *value);
-/* That text if the value is a number which the real setting cannot have; otherwise NULL. */
+/* That text if the value is a number which the real setting cannot have, or a sentence if this version or type of queue
+ * lacks the setting; otherwise NULL. */
 char *profile_setting_refusal(const struct scenario *scenario, const char *path, const char *value);
-/* Such a text if librdkafka refuses to start this member; otherwise NULL. */
+
+enum setting_support {
+    SUPPORT_NONE,      /* the broker, its version or this type of queue has no such setting, or no such value */
+    SUPPORT_SETTING,   /* it has both, or the scenario has no profile */
+    SUPPORT_USERS_OWN, /* the change is one of the user's code or hardware */
+};
+/* Whether a change can be made in reality, and so may be recommended. */
+enum setting_support profile_setting_support(const struct scenario *scenario, const char *path, const char *value);
+
+/* A refusal if librdkafka refuses to start this member; otherwise NULL. */
 char *librdkafka_poll_refusal(const struct scenario_member *member);
 
-/* Where and how an operator changes a real setting. */
-enum setting_flag {
-    SETTING_OF_TOPIC = 1 << 0,  /* any value can be given to an existing topic */
-    SETTING_OF_STREAM = 1 << 1, /* the same for a stream */
-    SETTING_OF_PRODUCER = 1 << 2,
-    SETTING_OF_CONSUMER = 1 << 3,
-    SETTING_OF_CLIENT = 1 << 4, /* of producers and consumers alike */
-    SETTING_IN_RABBITMQ_CONF = 1 << 5,
-    SETTING_IN_LAVINMQ_AMQP = 1 << 6, /* a section of lavinmq.ini */
-    SETTING_IN_LAVINMQ_CLUSTERING = 1 << 7,
-    SETTING_NEEDS_NEW_QUEUE = 1 << 8,
-    SETTING_LIMITED_BY_BROKER = 1 << 9, /* a client sets it, and the broker can refuse the value */
-};
 /* Whether the setting for this path has the flag with any broker. */
 bool setting_has_flag(const char *path, enum setting_flag flag);
 

@@ -51,6 +51,8 @@ void spellings_rename(struct tree_node *root, struct problems *problems);
  * replaces it. Returns whether `name` is a valid key there. `of_variant`: the path is meant for the scenario's own
  * fault, and this one only has the same name. As in earlier releases, `for` then leaves its `restart` alone. */
 bool spelling_adopt(struct tree_node *fault, const char *name, bool of_variant);
+/* Resolves the values of one mapping at this place. */
+void spelled_map_resolve(enum key_place place, struct tree_node *map);
 /* Both return a copy that the caller frees, or NULL if the tree is standard already. The second includes the first. */
 struct tree_node *spelled_values_resolve(const struct tree_node *root);
 struct tree_node *spellings_resolve(const struct tree_node *root, struct problems *problems);

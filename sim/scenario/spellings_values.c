@@ -7,7 +7,7 @@
 #define NUMBER "[0-9]+(\\.[0-9]+)?"
 #define PER_SECOND "([a-z <=>]*" NUMBER ")/s"
 
-/* The passive designs have the settings of `compare --replication`. */
+/* The rows of `passive-sync` and `passive-async` define these designs, also for --replication (designs.h). */
 const struct value_spelling value_spellings[] = {
     {IN_CLUSTER, "partition-handling", "pause_minority", .standard = "pause-minority"},
     {IN_QUEUE, "replication", "raft", .standard = "quorum"},
@@ -25,6 +25,7 @@ const struct value_spelling value_spellings[] = {
     {IN_PRODUCER, "acks", "-1", .standard = "all"},
     {IN_PRODUCER, "rate", "poisson\\((" NUMBER "/[a-z]+)\\)", .standard = "\\1"},
     {IN_CONSUMER, "dedupe", "true", .standard = NULL},
+    {IN_CONSUMER, "dedupe", "false", "0", .inner = "window"},
     {IN_CONSUMER, "reject", NUMBER " ?%", "\\0", .inner = "probability"},
     {IN_EXPECT, "throughput.confirmed", PER_SECOND, .standard = "\\1"},
     {IN_EXPECT, "throughput.consumed", PER_SECOND, .standard = "\\1"},
@@ -72,6 +73,13 @@ static bool row_resolve(const struct value_spelling *row, struct tree_node *map,
         if (!tree_get(map, row->implies[i].key))
             tree_put(map, row->implies[i].key, value_new(row->implies[i].value, row->implies[i].inner, at));
     return true;
+}
+
+void spelled_map_resolve(enum key_place place, struct tree_node *map)
+{
+    for (const struct value_spelling *row = value_spellings; row->key; row++)
+        if (row->place == place)
+            row_resolve(row, map, true);
 }
 
 static bool rows_resolve(const struct tree_node *root, bool changes)

@@ -5,7 +5,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profile_limits.h"
 
 enum {
     SETTLED_MS = 5000,
@@ -40,7 +40,8 @@ const struct standard_failure standard_failures[] = {
 bool standard_failure_applies(const struct standard_failure *failure, const struct scenario *scenario)
 {
     return failure->nature != NATURE_ALARM ||
-           (scenario->profile == NULL ? scenario->broker.name == NULL : (scenario->profile->rules & RULE_ALARMS) != 0);
+           (scenario->profile == NULL ? scenario->broker.name == NULL
+                                      : (profile_rules(scenario->profile, DESIGN_NONE) & RULE_ALARMS) != 0);
 }
 
 static unsigned boot_s_of(const struct standard_failure *failure, const struct scenario *scenario)

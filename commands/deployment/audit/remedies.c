@@ -8,7 +8,6 @@
 #include "commands/deployment/audit/audit.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "sim/scenario/profile.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define SHORT_TIMEOUT_NS (5 * NS_PER_S)
@@ -37,11 +36,6 @@ static bool confirms_before_fsync(const struct remedy_target *target)
 static bool has_few_replicas(const struct remedy_target *target)
 {
     return bits_count(queue_of(target)->replicas) < 3;
-}
-
-static bool broker_has_quorum(const struct remedy_target *target)
-{
-    return target->scenario->profile == NULL || (target->scenario->profile->queues & FOR_QUORUM) != 0;
 }
 
 /* In RabbitMQ, replicas come with another type of queue. The other brokers only count them. */
@@ -106,7 +100,8 @@ static void replication_sets(const struct remedy_target *target, GPtrArray *sets
         edit_remove(queue, "priorities");
     if (changes_type(target) && queue_of(target)->rules.overflow == OVERFLOW_REJECT_DEAD_LETTER)
         tree_put(queue, "overflow", edit_value("reject"));
-    tree_put(queue, "replication", edit_value("%s", broker_has_quorum(target) ? "quorum" : "passive"));
+    bool has_quorum = profile_has_design(target->scenario->profile, DESIGN_QUORUM);
+    tree_put(queue, "replication", edit_value("%s", has_quorum ? "quorum" : "passive"));
     g_autofree char *path = measures_subject("queues", queue_of(target)->name), *value = tree_inline(queue);
     if (scenario_brokers(target->scenario) < 3)
         g_ptr_array_add(sets, g_strdup("cluster.nodes=3"));
@@ -122,7 +117,7 @@ static bool lacks_all_confirms(const struct remedy_target *target)
 
 static bool lacks_second_copy(const struct remedy_target *target)
 {
-    return is_passive(target) && !is_rabbitmq(target) && !has_few_replicas(target) && queue_of(target)->min_in_sync < 2;
+    return is_passive(target) && !has_few_replicas(target) && queue_of(target)->min_in_sync < 2;
 }
 
 static bool needs_all_replicas(const struct remedy_target *target)
@@ -139,7 +134,7 @@ static void spare_sets(const struct remedy_target *target, GPtrArray *sets)
 
 static bool elects_any(const struct remedy_target *target)
 {
-    return is_passive(target) && !is_rabbitmq(target) && queue_of(target)->unclean;
+    return is_passive(target) && queue_of(target)->unclean;
 }
 
 static bool lacks_catch_up(const struct remedy_target *target)
@@ -159,15 +154,9 @@ static bool lacks_durability(const struct remedy_target *target)
     return !queue_of(target)->durable || queue_of(target)->in_memory;
 }
 
-static bool lacks_fsync(const struct remedy_target *target)
-{
-    const struct profile *profile = target->scenario->profile;
-    return confirms_before_fsync(target) && !is_rabbitmq(target) && profile != &profile_lavinmq;
-}
-
 static bool lacks_buffer(const struct remedy_target *target)
 {
-    return target->scenario->profile == NULL && queue_of(target)->unavailable != UNAVAILABLE_BUFFER;
+    return queue_of(target)->unavailable != UNAVAILABLE_BUFFER;
 }
 
 static bool lacks_deliveries(const struct remedy_target *target)
@@ -192,8 +181,7 @@ static bool falls_back(const struct remedy_target *target)
 
 static bool sends_letters_once(const struct remedy_target *target)
 {
-    return queue_of(target)->rules.dead_letters == DEAD_LETTERS_AT_MOST_ONCE &&
-           (target->scenario->profile == NULL || queue_of(target)->quorum);
+    return queue_of(target)->rules.dead_letters == DEAD_LETTERS_AT_MOST_ONCE;
 }
 
 static void limit_sets(const struct remedy_target *target, GPtrArray *sets)
@@ -222,21 +210,16 @@ static bool is_long(int64_t timeout_ns)
     return timeout_ns == 0 || timeout_ns > SHORT_TIMEOUT_NS;
 }
 
-/* A broker that checks once a minute cannot act so early. */
 static bool lacks_consumer_timeout(const struct remedy_target *target)
 {
-    const struct queue_rules *rules = &queue_of(target)->rules;
-    if (rules->consumer_timeout_ns == 0)
-        return target->scenario->profile == NULL;
-    return rules->consumer_timeout_ns > 10 * NS_PER_S && rules->consumer_tick_ns == 0;
+    int64_t timeout_ns = queue_of(target)->rules.consumer_timeout_ns;
+    return timeout_ns == 0 || timeout_ns > 10 * NS_PER_S;
 }
 
 static bool lacks_heartbeats(const struct remedy_target *target)
 {
     const struct detector_config *detector = &target->scenario->client_detector;
-    const struct profile *profile = target->scenario->profile;
-    bool settable = profile == NULL || profile->exchanges || g_str_equal(profile->title, "NATS");
-    return settable && detector->kind == DETECTOR_HEARTBEAT && is_long(detector->timeout_ns);
+    return detector->kind == DETECTOR_HEARTBEAT && is_long(detector->timeout_ns);
 }
 
 static bool lacks_ticks(const struct remedy_target *target)
@@ -342,7 +325,7 @@ const struct remedy remedies[] = {
      .standing = STANDING_RECOMMENDED},
     {"fsync", "sync the disk before each confirm",
      "replicas on separate machines need it only if all lose power at once", LOST, NATURE_CRASH, "fsync=each",
-     .queue_lacks = lacks_fsync, .slows = true, .standing = STANDING_LAST_RESORT},
+     .queue_lacks = confirms_before_fsync, .slows = true, .standing = STANDING_LAST_RESORT},
     {"confirm-all", "confirm after all replicas", "the slowest replica delays each confirm", LOST, OF_NODES,
      "confirm-after=all", .queue_lacks = lacks_all_confirms, .slows = true, .standing = STANDING_RECOMMENDED},
     {"min-in-sync", "demand two replicas in sync", "publishes fail while only one replica is in sync", LOST, OF_NODES,
@@ -488,13 +471,14 @@ char *remedy_setting_text(const struct scenario *scenario, const char *set)
     return profile_setting_text(scenario, path, value);
 }
 
-/* A text without an assignment says that the real setting has no such value. */
 static bool set_is_real(const struct remedy *remedy, const struct scenario *scenario, const char *set)
 {
-    if (scenario->profile == NULL || g_str_has_prefix(set, "cluster.nodes="))
+    if (g_str_has_suffix(set, "}") || g_str_has_prefix(set, "cluster.nodes=")) /* see replication_sets() */
         return true;
-    g_autofree char *text = remedy_setting_text(scenario, set);
-    return text != NULL ? strstr(text, " = ") != NULL : remedy->in_code;
+    const char *value = strrchr(set, '=') + 1;
+    g_autofree char *path = g_strndup(set, (gsize)(value - set - 1));
+    enum setting_support support = profile_setting_support(scenario, path, value);
+    return support == SUPPORT_SETTING || (support == SUPPORT_USERS_OWN && remedy->in_code);
 }
 
 void remedy_sets(const struct remedy *remedy, const struct remedy_target *target, GPtrArray *sets)

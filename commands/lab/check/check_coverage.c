@@ -9,6 +9,7 @@
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/pipeline.h"
+#include "sim/scenario/settings.h"
 #include "sim/scenario/tree.h"
 #include "sim/scenario/zones.h"
 #include "sim/world/client_setup.h"
@@ -385,8 +386,33 @@ bool bound_is_needed(const struct world_shape *shape, const char *key)
            (g_str_equal(key, "disconnects") && needs_sum(shape, scenario->fault_count, "suspicions") > 0);
 }
 
+/* An active queue gives its workers a shared store, which a check cannot explore. Without it they can only process more
+ * duplicates, so every other answer holds. */
+static void default_stores_remove(struct scenario **scenario)
+{
+    g_autoptr(GArray) settings = settings_of((*scenario)->tree);
+    g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free), problems = NULL;
+    for (guint i = 0; i < settings->len; i++) {
+        const struct setting *one = &g_array_index(settings, struct setting, i);
+        if (one->key == key_find(IN_DEDUPE, "shared") && one->node != NULL && one->node->at.line == 0)
+            g_ptr_array_add(sets, g_strconcat(one->path, "=false", NULL));
+    }
+    g_ptr_array_add(sets, NULL);
+    struct scenario *changed = scenario_load_changed_all(*scenario, (const char *const *)sets->pdata, &problems);
+    if (changed == NULL)
+        return;
+    struct world_shape *shape = shape_new(changed, SHAPE_CHECK);
+    bool asks_for_duplicates = (shape->goals.fates & fate_bit(PROPERTY_NONE_DUPLICATED)) != 0;
+    shape_free(shape);
+    scenario_free(asks_for_duplicates ? changed : *scenario);
+    if (!asks_for_duplicates)
+        *scenario = changed;
+}
+
 void bounds_fit(struct scenario **scenario)
 {
+    if ((*scenario)->has_shared_stores)
+        default_stores_remove(scenario);
     struct world_shape *shape = shape_new(*scenario, SHAPE_CHECK);
     uint64_t messages = 0;
     bool pairs = false;
@@ -414,7 +440,7 @@ const char *check_unsupported(const struct world_shape *shape)
     if (scenario_has_curves(scenario))
         return "a rate curve";
     if (scenario->has_shared_stores)
-        return "'dedupe.shared'";
+        return "'dedupe.shared' (several workers on an active queue have it unless it is false)";
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         if (consumer_uses_store(scenario, &scenario->consumers[i]) &&
             (shape->goals.fates & fate_bit(PROPERTY_NONE_DUPLICATED)) != 0)

@@ -9,7 +9,7 @@
 #include "sim/scenario/distribution.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/measure.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profile_limits.h"
 #include "sim/scenario/value.h"
 
 struct list_options {
@@ -172,8 +172,14 @@ static void list_harms(struct report *report)
 
 static void profiles_add(struct page_table *table, const struct profile *const *profiles)
 {
-    for (; *profiles != NULL; profiles++)
-        entry_add(table, (*profiles)->name, "%s %s", (*profiles)->title, (*profiles)->version);
+    bool of_brokers = profiles == broker_profiles;
+    for (; *profiles != NULL; profiles++) {
+        g_autoptr(GString) designs = g_string_new(NULL);
+        for (enum design design = 0; of_brokers && design < DESIGNS; design++)
+            if (profile_has_design(*profiles, design))
+                g_string_append_printf(designs, "%s%s", designs->len > 0 ? ", " : "; designs: ", design_names[design]);
+        entry_add(table, (*profiles)->name, "%s %s%s", (*profiles)->title, (*profiles)->version, designs->str);
+    }
 }
 
 static void list_profiles(struct report *report)

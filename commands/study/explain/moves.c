@@ -53,17 +53,6 @@ static char *word_moved(const struct choice *choice, const char *from, bool up)
 
 /* ---- the broker ---- */
 
-/* The clients, the dependencies and the hardware are the user's own, so they need no setting of the broker. */
-static bool broker_has(const struct scenario *scenario, const struct setting *setting, const char *to)
-{
-    struct real_setting real = {0};
-    bool is_named = profile_setting_find(scenario, setting->path, to, &real);
-    g_autofree char *theirs = real.value, *dependent = profile_setting_text(scenario, setting->path, to);
-    bool of_broker = g_str_equal(setting->section, "cluster") || g_str_equal(setting->section, "queues");
-    bool of_hardware = setting->key->shape == KEY_SIZE && g_str_equal(setting->section, "cluster");
-    return is_named ? theirs != NULL : dependent != NULL || !of_broker || of_hardware || scenario->profile == NULL;
-}
-
 bool plan_is_real(const GPtrArray *plan, const struct scenario *scenario, const struct scenario *changed)
 {
     for (guint i = 0; i < plan->len; i++) {
@@ -111,8 +100,8 @@ static void change_add(GPtrArray *move, const struct scenario *scenario, const s
 {
     change.path = g_strdup(setting->path);
     change.from = setting_value(setting);
-    bool applies =
-        change.to != NULL && !g_str_equal(change.from, change.to) && broker_has(scenario, setting, change.to);
+    bool applies = change.to != NULL && !g_str_equal(change.from, change.to) &&
+                   profile_setting_support(scenario, setting->path, change.to) != SUPPORT_NONE;
     change.tighter = applies ? tighter_set(setting, &change) : NULL;
     struct change *added = g_memdup2(&change, sizeof change);
     if (applies)

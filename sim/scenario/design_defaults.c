@@ -1,0 +1,110 @@
+/* Fills in what an active queue needs in order to work. Each replica delivers its own copy of a message, possibly to
+ * another worker, so the consumers must recognise duplicates. */
+#include "models/base/units.h"
+#include "sim/scenario/designs.h"
+#include "sim/scenario/load.h"
+#include "sim/scenario/loading.h"
+#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/value.h"
+
+enum { JOBS_PER_CLAIM = 20 };
+
+const char *active_confirm_after(uint32_t replicas)
+{
+    return replicas == 2 ? "one" : "majority"; /* a majority of two would tolerate no failure */
+}
+
+/* An invalid number gives the default, and the loader reports it later. */
+static uint64_t count_under(const struct tree_node *map, const char *key, uint64_t otherwise)
+{
+    uint64_t count = otherwise;
+    g_autofree char *problem = value_count(stored_tree_text(map, key), &count);
+    return problem == NULL ? count : otherwise;
+}
+
+static void default_put(struct tree_node *map, const char *key, const char *text)
+{
+    if (tree_get(map, key) == NULL)
+        tree_put(map, key, tree_text(text, (struct place){0}));
+}
+
+static int64_t service_mean_ns(const struct loading *loading, const struct tree_node *consumer)
+{
+    const struct tree_node *written = tree_get(consumer, "service");
+    struct loading quiet = {.directory = loading->directory};
+    problems_init(&quiet.problems, loading->problems.file);
+    scenario_begin(&quiet, NULL);
+    struct variate service;
+    bool valid = written != NULL && bind_distribution(&quiet, written, "service", &service);
+    int64_t mean_ns = valid ? variate_mean(&service) : 0;
+    scenario_end(&quiet);
+    scenario_free(quiet.scenario);
+    problems_clear(&quiet.problems);
+    return mean_ns;
+}
+
+/* If a claim expired during its job, another worker would process its own copy of the message. */
+static void claim_timeout_fill(struct tree_node *dedupe, int64_t job_ns)
+{
+    const struct key *key = key_find(IN_DEDUPE, "claim-timeout");
+    int64_t usual_ns = 0, needed_ns = JOBS_PER_CLAIM * MIN(job_ns, (int64_t)key->max / JOBS_PER_CLAIM);
+    g_free(value_duration(key->fallback, &usual_ns));
+    g_autofree char *timeout = duration_text(needed_ns / NS_PER_S * NS_PER_S);
+    if (needed_ns > usual_ns)
+        default_put(dedupe, key->name, timeout);
+}
+
+/* Only the simulator has a shared store, and its workers finish their messages out of order. */
+static bool can_share_store(const struct loading *loading, const struct tree_node *root,
+                            const struct tree_node *consumer)
+{
+    const char *broker = stored_tree_text(tree_get(root, "broker"), "name");
+    bool is_real = loading->served || (*broker != '\0' && !g_str_equal(broker, "none"));
+    return !is_real && count_under(consumer, "ack-every", 1) == 1;
+}
+
+static void dedupe_fill(const struct loading *loading, const struct tree_node *root, struct tree_node *consumer,
+                        bool shares_queue)
+{
+    if (tree_get(consumer, "dedupe") == NULL)
+        tree_put(consumer, "dedupe", tree_collection(TREE_MAP, (struct place){0}));
+    struct tree_node *dedupe = tree_get(consumer, "dedupe");
+    bool has_rivals = shares_queue || count_under(consumer, "count", 1) > 1 || tree_get(consumer, "autoscale") != NULL;
+    bool is_decided = tree_get(dedupe, "shared") != NULL || count_under(dedupe, "window", 1) == 0;
+    if (dedupe->kind != TREE_MAP || !has_rivals || is_decided)
+        return;
+    bool shared = can_share_store(loading, root, consumer);
+    default_put(dedupe, "shared", shared ? "true" : "false");
+    if (shared)
+        claim_timeout_fill(dedupe, service_mean_ns(loading, consumer));
+}
+
+/* The name of each active queue that has consumers -> the number of their groups. */
+static GHashTable *active_groups_count(const struct tree_node *root)
+{
+    GHashTable *groups = g_hash_table_new(g_str_hash, g_str_equal);
+    const struct tree_node *consumer;
+    for (guint i = 0; (consumer = tree_entry(root, "consumers", i)) != NULL; i++) {
+        const char *name = stored_tree_text(consumer, "queue");
+        const struct tree_node *queue = tree_get(tree_get(root, "queues"), name);
+        guint before = GPOINTER_TO_UINT(g_hash_table_lookup(groups, name));
+        if (g_str_equal(stored_tree_text(queue, "replication"), design_names[DESIGN_ACTIVE]))
+            g_hash_table_insert(groups, (char *)name, GUINT_TO_POINTER(before + 1));
+    }
+    return groups;
+}
+
+struct tree_node *design_defaults_fill(const struct loading *loading, const struct tree_node *root)
+{
+    g_autoptr(GHashTable) groups = active_groups_count(root);
+    bool other_model = tree_get(root, "model") != NULL && !g_str_equal(stored_tree_text(root, "model"), "broker");
+    if (g_hash_table_size(groups) == 0 || other_model)
+        return NULL;
+    struct tree_node *filled = tree_copy(root), *consumer;
+    for (guint i = 0; (consumer = tree_entry(filled, "consumers", i)) != NULL; i++) {
+        guint count = GPOINTER_TO_UINT(g_hash_table_lookup(groups, stored_tree_text(consumer, "queue")));
+        if (count > 0)
+            dedupe_fill(loading, filled, consumer, count > 1);
+    }
+    return filled;
+}
