@@ -101,7 +101,8 @@ static const struct theme_range quorum[] = {
 static const struct theme_range active[] = {
     {IN_SCENARIO, "model", "-"},
     {IN_QUEUE, "replication", "active"},
-    {IN_QUEUE, "confirm-after", "-|one|majority"},
+    {IN_QUEUE, "confirm-after", "all|one|majority"},
+    {IN_DEDUPE, "shared", "false"}, /* a check cannot explore the default store */
     {IN_QUEUE, "max-length", "-|1"},
     {IN_QUEUE, "overflow", "-|3*reject"},
     {0},

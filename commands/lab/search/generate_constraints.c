@@ -268,7 +268,7 @@ static const struct {
     {IN_PRODUCER, "messages", has_fixed_arrivals, NULL},
     {IN_RETRY, "attempts", has_timeout, "<1..3>|4*<8..16>"},
     {IN_CONSUMER, "reject", acknowledges_nothing, NULL},
-    {IN_CONSUMER, "dedupe", consumes_active_queue, "-|5*{}"},
+    {IN_CONSUMER, "dedupe", consumes_active_queue, "{window: 0}|5*{}"},
     {IN_QUEUE, "overflow", has_no_length_limit, NULL},
     {IN_QUEUE, "on-timeout", has_no_consumer_timeout, NULL},
     {IN_QUEUE, "counted-timeouts", has_no_consumer_timeout, NULL},

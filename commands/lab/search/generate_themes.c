@@ -86,7 +86,7 @@ static const struct theme_range dissent[] = {
     {IN_SCENARIO, "queues", "1"},
     {IN_CLUSTER, "nodes", "2|4*3|4|2*5"},
     {IN_QUEUE, "replication", "active"},
-    {IN_QUEUE, "confirm-after", "-|one|majority"},
+    {IN_QUEUE, "confirm-after", "all|one|majority"},
     {IN_QUEUE, "max-length", "-|2*<1..30>"},
     {IN_QUEUE, "overflow", "-|4*reject"},
     {IN_PRODUCER, "messages", "<20..200>"},

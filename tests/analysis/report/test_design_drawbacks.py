@@ -90,11 +90,12 @@ def test_a_majority_that_returns_after_the_run_still_needs_a_longer_run(crashq):
     assert not variant(crashq, "passive")["reasons"]["majority"]["permanent"] and "duration=" in text
 
 
-@pytest.mark.parametrize("workers, advice", [(1, "{}"), (2, "{shared: true}")])
-def test_the_advised_dedupe_removes_the_copies(crashq, workers, advice):
+@pytest.mark.parametrize("workers", [1, 2])
+def test_the_default_dedupe_removes_the_copies(crashq, workers):
     scenario = system([], consumers={"worker": {"queue": "orders", "count": workers, "service": "20ms"}})
-    assert f"add 'dedupe: {advice}'" in compare(crashq, scenario).stderr
-    compare(crashq, scenario, "--set", f"consumers.worker.dedupe={advice}")
+    compare(crashq, scenario, "--set", "consumers.worker.dedupe=false")
+    assert variant(crashq, "active")["scorecard"]["duplicated"]["value"] > 0
+    compare(crashq, scenario)
     assert variant(crashq, "active")["scorecard"]["duplicated"]["value"] == 0
 
 

@@ -142,7 +142,8 @@ static void an_active_queue_counts_confirms_at_the_producer(void **state)
         const char *queue;
         uint32_t acks_needed;
     } cases[] = {
-        {"replication: active", 0},
+        {"replication: active", 2},
+        {"replication: active, replicas: 2", 1},
         {"replication: active, confirm-after: all", 0},
         {"replication: active, confirm-after: one", 1},
         {"replication: active, confirm-after: majority", 2},

@@ -239,11 +239,11 @@ static void a_consumer_of_active_replicas_needs_dedupe(void **state)
     (void)state;
     static const char variants[] = "cluster: {nodes: 3}\nqueues: {p: {}, q: {}}\n" WEB "consumers: {c: {queue: q%s}}\n"
                                    "variants: {a: {queues: {q: {replication: active}}}, b: {}}\n";
-    char *text = g_strdup_printf(variants, "");
-    assert_notes(text,
-                 "5:42: consumer 'c' processes each message once per replica: add 'dedupe: {}' to the consumer\n");
+    char *text = g_strdup_printf(variants, ", count: 2, ack-every: 2");
+    assert_notes(text, "5:42: several workers of 'c' can process the same message, because they cannot share a "
+                       "'dedupe' store with 'ack-every'\n");
     g_free(text);
-    text = g_strdup_printf(variants, ", dedupe: {}");
+    text = g_strdup_printf(variants, ", count: 2");
     assert_notes(text, "");
     g_free(text);
 }

@@ -164,7 +164,7 @@ static void a_new_replication_resets_what_belongs_to_it(void **state)
     (void)state;
     GPtrArray *scenarios = shop_with("{queues: {orders: {replication: active}}}", NULL);
     assert_int_equal(orders_of(scenarios)->replication, REPLICATION_ACTIVE);
-    assert_int_equal(orders_of(scenarios)->acks_needed, 0);
+    assert_int_equal(orders_of(scenarios)->acks_needed, 1);
     assert_int_equal(orders_of(scenarios)->ship_every_ns, 0);
     assert_int_equal(orders_of(scenarios)->replicas, 6);
     assert_int_equal(orders_of(scenarios)->fsync, FSYNC_GROUP);

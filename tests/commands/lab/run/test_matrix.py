@@ -48,11 +48,11 @@ def test_the_third_sentence_gives_each_design_its_own_drawbacks(crashq):
     assert re.search(r"With active in 'crash', \d+ of \d+ messages never reached one of the replicas", text)
 
 
-def test_the_backup_of_a_pair_takes_over_unless_the_user_forbids_it(crashq):
+def test_the_backup_of_a_pair_takes_over_only_if_the_user_allows_it(crashq):
     assert "quorum in 'crash', only 1 of 2 replicas" in compare(crashq, system(cluster={"nodes": 2}), "passive,quorum", "crash", "--runs=2").stdout
-    assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] < 0.5
-    compare(crashq, system(cluster={"nodes": 2, "partition-handling": "pause-minority"}), "passive", "crash", "--runs=2")
     assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] > 1
+    compare(crashq, system(cluster={"nodes": 2, "partition-handling": "ignore"}), "passive", "crash", "--runs=2")
+    assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] < 0.5
 
 
 def test_active_gets_no_credit_for_a_dedupe_that_the_others_lack(crashq):
@@ -157,8 +157,8 @@ def test_each_design_gets_its_advocates_settings(crashq):
     assert "replaces these variants" in done.stderr and "catch-up: true, dedupe: {shared: true}" in done.stdout
     active, lazy, sync, quorum = (design(crashq, variant["name"]) for variant in crashq.result("r")["variants"])
     assert active["consumers"]["worker"]["dedupe"]["shared"] and active["queues"]["orders"]["confirm-after"] == "majority"
-    assert [(one["queues"]["orders"]["ship"]["every"], one["queues"]["orders"]["min-in-sync"]) for one in (lazy, sync)] == [("7ms", 2), ("0s", 2)]
-    assert quorum["cluster"]["routing"] == "redirect" and quorum["queues"]["orders"]["fsync"] == "never"
+    assert [(one["queues"]["orders"]["ship"]["every"], one["queues"]["orders"]["min-in-sync"]) for one in (lazy, sync)] == [("7ms", 2), ("7ms", 2)]
+    assert quorum["cluster"]["routing"] == "auto" and quorum["queues"]["orders"]["fsync"] == "never"
 
 
 def test_the_files_variants_get_the_faults_that_the_slowest_one_needs(crashq):

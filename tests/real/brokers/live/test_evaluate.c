@@ -296,7 +296,7 @@ static void each_link_of_an_active_queue_has_its_own_tags(G_GNUC_UNUSED void **s
                                        {READER, OBSERVE_DELIVERED}};
     shape_free(shape);
     scenario_free(scenario);
-    scenario = loaded_with("cluster: {nodes: 2}\nqueues: {q: {replication: active}}\n"
+    scenario = loaded_with("cluster: {nodes: 2}\nqueues: {q: {replication: active, confirm-after: all}}\n"
                            "producers: {p: {queue: q, rate: 1/s}}\nconsumers: {c: {queue: q, dedupe: {}}}\n",
                            NULL);
     shape = shape_new(scenario, SHAPE_RUN);

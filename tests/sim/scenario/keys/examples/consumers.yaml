@@ -105,7 +105,7 @@
 
 - key: consumers.c.dedupe.shared
   value: true
-  given: {cluster.nodes: 2, queues.q: {replication: active, dispatch: random}, consumers.c.count: 30, duration: 2s}
+  given: {cluster.nodes: 2, queues.q: {replication: active, dispatch: random}, consumers.c.count: 30, consumers.c.dedupe.shared: false, duration: 2s}
   why: The two copies of a message mostly reach different workers, and only one of them gets the claim.
   expect: {messages.duplicated: 0, messages.consumed: 200 | 10000}
 
