@@ -70,7 +70,7 @@ static void column_write(GString *out, const char *title, const struct scorecard
 {
     for (enum score_id row = 0; row < SCORE_ROWS; row++)
         row_write(out, title, column, row);
-    if (field(column->entry, "unsupported_by") == NULL)
+    if (!column->unsupported)
         return;
     text_write(out, title);
     text_write(out, column->name != NULL ? column->name : "");

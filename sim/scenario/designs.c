@@ -97,10 +97,10 @@ static bool key_contradicts(enum design design, const char *key, const struct tr
 {
     bool confirms = g_str_equal(key, "confirm-after");
     bool confirms_early = confirms && (g_strcmp0(value->text, "primary") == 0 || g_strcmp0(value->text, "leader") == 0);
+    bool falls_back = g_str_equal(key, "fall-back-after"); /* it switches between the two passive designs */
     if (design == DESIGN_PASSIVE_ASYNC)
-        return confirms && !confirms_early;
-    bool delays_copies = g_str_equal(key, "ship") || g_str_equal(key, "fall-back-after");
-    return design == DESIGN_PASSIVE_SYNC && (confirms_early || delays_copies);
+        return falls_back || (confirms && !confirms_early);
+    return design == DESIGN_PASSIVE_SYNC && (falls_back || confirms_early || g_str_equal(key, "ship"));
 }
 
 struct design_change {

@@ -87,5 +87,5 @@ def test_a_tested_fix_exists_in_this_version_and_type_of_queue(crashq, file, set
 ])
 def test_tune_excludes_what_the_broker_lacks(crashq, profile, queue, axis, excluded):
     sets = [f"--set={one}" for one in (f"profile={profile}", "cluster.nodes=7", f"queues.q={queue}", "duration=5s")]
-    crashq("tune", CASES / "rabbitmq.yaml", *sets, f"--vary=queues.q.{axis}", "--minimize=latency.confirm.p50", "--runs=2", "--jobs=1", status=(0, 3))
+    crashq("tune", CASES / "rabbitmq.yaml", *sets, f"--vary=queues.q.{axis}", "--minimize=latency.confirm.p50", "--runs=6", "--jobs=1", status=(0, 3))
     assert [value for one in crashq.result()["candidates"] if one["excluded"] for value in one["values"].values()] == [excluded]

@@ -8,7 +8,8 @@ import shlex
 import pytest
 import yaml
 
-VARY = "--vary=queues.orders.replication=passive,active"
+VARY = "--vary=queues.orders.replication=active,passive"
+EAGER = {"replication": "active", "confirm-after": "one"}  # a passive queue that loses this key waits for its dead follower
 VARIANTS = {"active": {"queues.orders.replication": "active"}, "passive": {}}
 
 
@@ -18,7 +19,7 @@ def system(queue=None, **more):
             "faults": [{"at": "10s", "power-off": "n3", "restart": "10s"}], **more}
 
 
-def active_stop(crashq):
+def last_stop(crashq):
     return crashq.result()["points"][-1]["scorecard"]["publish_stop"]["value"]
 
 
@@ -27,32 +28,32 @@ def settings(crashq, *arguments):
 
 
 def test_a_note_names_the_dropped_key_and_both_ways_to_keep_it_work(crashq):
-    crashq.write("s.yaml", system({"confirm-after": "one", "min-in-sync": 2}))
+    crashq.write("s.yaml", system(EAGER | {"recovery": "active"}))
     notes = crashq("compare", "s.yaml", VARY, "--runs=2").stderr
     assert "'confirm-after: one'" in notes and "keep: [queues.orders.confirm-after]" in notes
-    assert "min-in-sync" not in notes, "an active queue has no such key"
-    assert active_stop(crashq) > 9
+    assert "recovery" not in notes, "a passive queue has no such value"
+    assert last_stop(crashq) > 2
     for way in "keep=[queues.orders.confirm-after]", "queues.orders.confirm-after=one":
         assert "confirm-after" not in crashq("compare", "s.yaml", VARY, "--runs=2", "--set", way).stderr
-        assert active_stop(crashq) == 0
+        assert last_stop(crashq) == 0
         crashq("compare", "out/latest/scenario.yaml", "--runs=3")
-        assert active_stop(crashq) == 0, "the stored file must mean the same"
+        assert last_stop(crashq) == 0, "the stored file must mean the same"
 
 
 def test_a_rerun_has_the_settings_of_its_point(crashq):
-    crashq("compare", crashq.write("s.yaml", system({"confirm-after": "one"})), VARY, "--runs=3", "--set=producers.web.rate=40/s")
+    crashq("compare", crashq.write("s.yaml", system(EAGER)), VARY, "--runs=3", "--set=producers.web.rate=40/s")
     advice = next(row["timeout"] for row in crashq.result()["points"][1]["deciding"].values() if "timeout" in row)
-    crashq("run", "s.yaml", "--vary=queues.orders.replication=active", "--set=producers.web.rate=40/s",
+    crashq("run", "s.yaml", "--vary=queues.orders.replication=passive", "--set=producers.web.rate=40/s",
            f"--set={advice['key']}={advice['tried']}", "--seed", advice["seed"])
-    assert advice["remaining"] == pytest.approx(active_stop(crashq), abs=0.1)
+    assert advice["remaining"] == pytest.approx(last_stop(crashq), abs=0.1)
 
 
 def test_the_printed_command_repeats_a_point_that_dropped_a_key(crashq):
-    file = crashq.write("s.yaml", system({"confirm-after": "one"}, expect={"max-outage": "5s"}))
+    file = crashq.write("s.yaml", system(EAGER, expect={"max-outage": "2s"}))
     line = next(line for line in crashq("run", file, VARY, status=1).stdout.splitlines() if line.startswith("next"))
-    stop = active_stop(crashq)
+    stop = last_stop(crashq)
     crashq(*shlex.split(line)[2:], status=1)
-    assert active_stop(crashq) == stop
+    assert last_stop(crashq) == stop
 
 
 @pytest.mark.parametrize("key, value", [("catch-up", True), ("confirm-after", "majority")])

@@ -49,7 +49,7 @@ def test_the_third_sentence_gives_each_design_its_own_drawbacks(crashq):
 
 
 def test_the_backup_of_a_pair_takes_over_only_if_the_user_allows_it(crashq):
-    assert "quorum in 'crash', only 1 of 2 replicas" in compare(crashq, system(cluster={"nodes": 2}), "passive,quorum", "crash", "--runs=2").stdout
+    assert "passive-sync in 'crash', only 1 of 2 nodes" in compare(crashq, system(cluster={"nodes": 2}), "passive,quorum", "crash", "--runs=2").stdout
     assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] > 1
     compare(crashq, system(cluster={"nodes": 2, "partition-handling": "ignore"}), "passive", "crash", "--runs=2")
     assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] < 0.5
@@ -154,7 +154,7 @@ def test_each_design_gets_its_advocates_settings(crashq):
     scenario = system(queues={"orders": {"replication": "passive", "ship": {"every": "7ms"}, "min-in-sync": 2, "fsync": "never"}},
                       consumers={"worker": {"queue": "orders", "count": 3}}, variants={"old": {}})
     done = compare(crashq, scenario, "all", None, "--runs=2", "--set=variants.active.queues.orders.catch-up=true")
-    assert "replaces these variants" in done.stderr and "catch-up: true, dedupe: {shared: true}" in done.stdout
+    assert "replaces these variants" in done.stderr and "catch-up: true, confirm-after: majority, dedupe: {shared: true}" in done.stdout
     active, lazy, sync, quorum = (design(crashq, variant["name"]) for variant in crashq.result("r")["variants"])
     assert active["consumers"]["worker"]["dedupe"]["shared"] and active["queues"]["orders"]["confirm-after"] == "majority"
     assert [(one["queues"]["orders"]["ship"]["every"], one["queues"]["orders"]["min-in-sync"]) for one in (lazy, sync)] == [("7ms", 2), ("7ms", 2)]
