@@ -27,8 +27,13 @@ def compare(crashq, file, designs, *more):
 
 
 def column(crashq, design):
-    """The first run of a design in the last comparison."""
+    """The run that the last comparison has stored for a design. It has the first seed, unless a later one is worse."""
     return crashq.result(f"r/{design}")
+
+
+def assert_column_equals(crashq, design, *arguments):
+    stored = column(crashq, design)
+    assert run(crashq, *arguments, "--seed", stored["seed"])["fingerprint"] == stored["fingerprint"], design
 
 
 def settings(crashq, *arguments):
@@ -74,7 +79,7 @@ def test_two_nodes_keep_their_partition_handling(crashq):
     text = compare(crashq, crashq.write("s.yaml", pair), "passive-async,passive-sync").stdout
     assert [score(one, "publish_stop") > 14 for one in crashq.result("r")["variants"]] == [True, True]
     assert "partition-handling: ignore" in text, "the way out is named"
-    assert column(crashq, "passive-sync")["fingerprint"] == run(crashq, "s.yaml")["fingerprint"]
+    assert_column_equals(crashq, "passive-sync", "s.yaml")
 
 
 def test_telemetry_names_the_store_that_overloads_active(crashq):
@@ -212,7 +217,8 @@ def with_own_keys(rng, scenario, design):
     keys = {"active": {"replication": "active"} | some(rng, {"confirm-after": rng.choice(["one", "majority", "all"]), "catch-up": True, "replicas": 2}),
             "passive-async": lazy | some(rng, {"ship": ship, "election": election, "replicas": 2}),
             "passive-sync": {"replication": rng.choice(["passive", "passive-sync", "mirrored"])}
-            | some(rng, {"confirm-after": rng.choice(["one", "all"]), "ship": ship, "fall-back-after": "50ms", "min-in-sync": 2}),
+            | some(rng, {"confirm-after": rng.choice(["one", "all"]), "ship": ship, "fall-back-after": "50ms", "min-in-sync": 2,
+                        "catch-up": False, "failover": "continue", "election": {"kind": "unclean"}}),
             "quorum": {"replication": rng.choice(["quorum", "raft"])} | some(rng, {"election": election, "replicas": 2}),
             "none": some(rng, {"replication": "none"})}[design]
     if design == "passive-async" and scenario["cluster"].get("routing") != "forward" and rng.random() < 0.4:
@@ -228,8 +234,8 @@ def test_the_three_ways_to_name_a_design_give_the_same_run(crashq, seed):
     files = {design: crashq.write(f"{design}.yaml", scenario | {"queues": {"q": scenario["queues"]["q"] | {"replication": design}}}) for design in DESIGNS}
     compare(crashq, files[own], ",".join(DESIGNS))
     for design in DESIGNS:
-        by_set = run(crashq, files[own], f"--set=queues.q.replication={design}")["fingerprint"]
-        assert run(crashq, files[design])["fingerprint"] == by_set == column(crashq, design)["fingerprint"], design
+        assert_column_equals(crashq, design, files[design])
+        assert_column_equals(crashq, design, files[own], f"--set=queues.q.replication={design}")
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ["CASES"])))
@@ -237,7 +243,7 @@ def test_the_column_of_the_own_design_equals_the_file_and_the_others_equal_a_set
     rng, own = random.Random(-seed - 1), DESIGNS[seed % len(DESIGNS)]
     file = crashq.write("s.yaml", with_own_keys(rng, generated(rng), own))
     compare(crashq, file, ",".join(DESIGNS))
-    assert column(crashq, own)["fingerprint"] == run(crashq, file)["fingerprint"]
+    assert_column_equals(crashq, own, file)
+    assert_column_equals(crashq, own, "r/scenario.yaml", "--only", own)
     for design in DESIGNS:
-        assert column(crashq, design)["fingerprint"] == run(crashq, file, f"--set=queues.q.replication={design}")["fingerprint"], design
-    assert run(crashq, "r/scenario.yaml", "--only", own)["fingerprint"] == column(crashq, own)["fingerprint"]
+        assert_column_equals(crashq, design, file, f"--set=queues.q.replication={design}")

@@ -41,7 +41,7 @@ def test_a_missed_design_does_not_hide_its_loss(crashq):
 
 
 def test_one_packet_loss_reaches_both_designs(crashq):
-    assert "does not rank" not in compare(crashq, [{**DURING, "packet-loss": "30%"}], "--runs", 20, status=0)
+    assert "does not rank" not in compare(crashq, [{**DURING, "packet-loss": "30%"}], "--runs", 20, "--set=variants.active.queues.orders.confirm-after=all", status=0)
     outages_s = {name: variant["scorecard"]["publish_outage"]["value"] for name, variant in variants(crashq).items()}
     assert outages_s == pytest.approx({"active": 11, "passive": 9.8}, rel=0.05)
 
