@@ -3,7 +3,7 @@
 
 #include "analysis/result/json.h"
 #include "analysis/text/score_rows.h"
-#include "commands/study/experiment/experiment.h"
+#include "commands/study/explain/explain.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/value.h"
 
