@@ -83,7 +83,8 @@ def test_two_nodes_keep_their_partition_handling(crashq):
 
 
 def test_telemetry_names_the_store_that_overloads_active(crashq):
-    text = compare(crashq, CASES / "telemetry.yaml", "active,quorum", "--set=duration=3s", "--faults=process-dies").stdout
+    text = compare(crashq, CASES / "telemetry.yaml", "active,quorum", "--set=duration=3s", "--set=fault-sets={cut: [{at: 1s, isolate: leader, for: 1s}]}",
+                   "--faults=cut").stdout
     (cost,) = [one for one in point(crashq, "active", "none")["design_costs"] if one["key"] == "dedupe.latency"]
     assert cost["setting"] == 0.001 and cost["without"] < 0.1 < 1 < cost["value"]
     assert "design_costs" not in point(crashq, "quorum", "none")
