@@ -10,7 +10,7 @@ struct scorecard_column {
     char *name;
     struct scorecard card, stored; /* for people; for programs */
     struct json_object *entry;     /* borrowed from the result */
-    bool unsupported;              /* the profile's broker lacks its design */
+    char *unsupported_by;          /* the broker that lacks its design, or "" */
 };
 
 /* An empty list of struct scorecard_column, which owns the names. */

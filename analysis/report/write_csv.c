@@ -65,16 +65,18 @@ static void row_write(GString *out, const char *title, const struct scorecard_co
     interval_write(out, column->card.runs, value);
 }
 
-/* The row `unsupported` marks a design that the profile's broker lacks. */
+/* If the profile's broker lacks the design, the row `unsupported_by` names it in the column `statistic`. */
 static void column_write(GString *out, const char *title, const struct scorecard_column *column)
 {
     for (enum score_id row = 0; row < SCORE_ROWS; row++)
         row_write(out, title, column, row);
-    if (!column->unsupported)
+    if (*column->unsupported_by == '\0')
         return;
     text_write(out, title);
     text_write(out, column->name != NULL ? column->name : "");
-    g_string_append(out, "unsupported,,,,,,,,\n");
+    g_string_append(out, "unsupported_by,,");
+    text_write(out, column->unsupported_by);
+    g_string_append(out, ",,,,,\n");
 }
 
 /* A row that neither an episode nor exposure showed has only its interval. Two rows are optional. */

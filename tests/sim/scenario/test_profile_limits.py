@@ -51,7 +51,7 @@ def test_a_comparison_marks_a_design_that_the_broker_lacks_in_every_format(crash
     for form in "text", "markdown", "html", "latex", "junit":
         assert mark in crashq("report", "r", "--as", form).stdout, form
     rows = csv.DictReader(io.StringIO(crashq("report", "r", "--as=csv").stdout))
-    assert [row["configuration"] for row in rows if row["row"] == "unsupported"] == ["active"]
+    assert [(row["configuration"], row["statistic"]) for row in rows if row["row"] == "unsupported_by"] == [("active", "RabbitMQ 4.2.5")]
     crashq("plot", "r", "-o", "p.svg")
     assert "does not have the replication design" in (crashq.directory / "p.svg").read_text()
 
