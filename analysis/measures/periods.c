@@ -57,6 +57,12 @@ int64_t periods_unite(GArray *periods)
     g_array_set_size(periods, 0);
     for (guint i = 0; i < parts->len; i++)
         periods_add(periods, periods_at(parts, i).start_ns, periods_at(parts, i).end_ns);
+    for (guint i = 0; i < parts->len; i++) {
+        const struct outage *part = &g_array_index(parts, struct outage, i);
+        guint whole = part->censored != 0 ? periods_first_after(periods, part->start_ns) : periods->len;
+        if (whole < periods->len)
+            g_array_index(periods, struct outage, whole).censored |= part->censored;
+    }
     for (guint i = 0; i < periods->len; i++)
         total_ns += span_ns(periods_at(periods, i));
     return total_ns;

@@ -38,7 +38,7 @@ static inline struct time_span periods_at(const GArray *periods, guint index)
 
 GArray *periods_new(void);
 void periods_append(GArray *periods, int64_t start_ns, int64_t end_ns);
-/* Returns the length of the union. */
+/* Returns the length of the union. A period is censored if one of its parts was. */
 int64_t periods_unite(GArray *periods);
 /* Joins the periods of a united list that are less than `gap_ns` apart. */
 void periods_bridge(GArray *united, int64_t gap_ns);

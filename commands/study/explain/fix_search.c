@@ -63,14 +63,16 @@ static bool run_is_sound(const struct experiment *changed, const struct run_resu
     return run != NULL && run->failure == NULL && !properties_any(run_violated(changed, run));
 }
 
-/* The fix for a loss need not also cure an overload. */
+/* The fix for a loss by a fault need not also cure an overload. But a higher limit only postpones an overflow. */
 static bool run_holds(const struct search *search, const struct experiment *changed, const struct run_result *run)
 {
     if (run_failed_expectation(changed, run) != NULL)
         return false;
     if (!(result_value(run, "jobs.overload") > 0))
         return true;
-    return result_value(search->witness.run, "jobs.overload") > 0 && run_decides_expectations(changed->scenario, run);
+    const struct run_result *before = search->witness.run;
+    bool overflowed = result_value(before, "messages.lost_by_rule") > 0 || result_value(before, "messages.failed") > 0;
+    return result_value(before, "jobs.overload") > 0 && !overflowed && run_decides_expectations(changed->scenario, run);
 }
 
 /* Only the command's own seeds have a run to compare with. */

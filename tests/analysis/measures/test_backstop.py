@@ -93,6 +93,12 @@ def test_jobs_that_a_crash_loses_from_a_backlog_are_an_outage_but_no_stop(crashq
     assert outage["work"]["longest"] > 4 and outage["work"]["stopped"] == outage["delivery"]["stopped"] < 1
 
 
+def test_an_outage_of_failed_publishes_that_is_cut_short_keeps_its_bound(crashq):
+    scenario = system({}, None, TEN_A_SECOND | {"deadline": "1s"}, duration="10s", drain={"heal": "none"}, faults=[{"at": "2s", "kill": "n1"}])
+    outage = next(one for one in run(crashq, scenario, status=PASS)["summary"]["outages"] if one["of"] == "publish")
+    assert outage["bounds"] == {"at_least": approx(outage["end"] - outage["start"]), "at_most": None}
+
+
 def test_waits_during_an_outage_are_not_doubtful(crashq):
     result = run(crashq, system({"availability": "10%"}, faults=NODE_DOWN), status=PASS)
     assert result["availability"]["doubtful"]["waiting"] == approx(0, abs=0.001)
