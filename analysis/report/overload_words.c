@@ -24,9 +24,9 @@ char *overloaded_words(struct json_object *entry)
     double finished = field_number(reason, "finished"), offered = field_number(reason, "offered");
     struct unit_scale period = rate_period(offered);
     struct amount_style style = {.unit = MEASURE_NUMBER, .period_s = period.factor};
-    amount_style_target(&style, offered, finished); /* each is the other's target, so that they differ */
-    amount_style_target(&style, finished, offered);
-    g_autofree char *some = amount_text(style, finished), *all = amount_text(style, offered);
+    struct amount_style lower = style, upper = style;
+    lower.above = upper.below = (finished + offered) / 2; /* so that rounding cannot make them equal */
+    g_autofree char *some = amount_text(lower, finished), *all = amount_text(upper, offered);
     g_autofree char *subject =
         field(reason, "queue") != NULL ? g_strconcat("queue ", field_text(reason, "queue"), NULL) : NULL;
     g_autofree char *words = g_strdup_printf("%s is overloaded: it can finish only %s of %s jobs/%s",

@@ -69,7 +69,7 @@ def test_the_measure_can_be_expected(crashq, scenario, status):
 def test_a_slight_overload_is_not_rounded_away(crashq):
     _, text = run(crashq, system(20, {}, {"service": "201ms", "prefetch": 10}, duration="1s"))
     finished, offered = re.search(r"can finish only ([0-9.]+) of ([0-9.]+) jobs", text).groups()
-    assert float(finished) < float(offered)
+    assert (finished, offered) == ("99.5", "100")
 
 
 def test_no_waits_are_predicted_if_a_limit_removes_the_excess(crashq):
