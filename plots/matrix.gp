@@ -1,42 +1,82 @@
-# The impact of each failure on each variant: a table whose cells are darker for worse impacts, also in a grey print.
+# The loss, availability and latency of each variant under each failure: a table whose cells are darker for worse results, also in a grey print.
 #   lead[], remark[]   the two texts of each cell, row by row, with the heads and the names of the rows
-#   shades             a digit for each cell: minor, slow, anomaly, loss, unsure, name, head
+#   parts              how many numbers a lead can have, with " / " between them
+#   shades             a letter for each cell: a digit of enum matrix_shade, or p for plain, h for a head, u for the names of the numbers
+#   shade_name[]       the key, from the digit 0 on; an empty name is left out
 #   across             the number of columns
 
-array fills[5] = ["#F6F7F9", "#F7DF9E", "#C3ABE3", "#A83200", "#FFFFFF"]
-shade(i) = int(shades[i:i]) + 1
+array fills[9] = ["#F8F9FA", "#FCF0C4", "#F7D274", "#EDA543", "#D9772B", "#8F1D00", "#FFFFFF", "#DDF1E6", "#8F1D00"]
+shade(i) = strstrt("012345678", shades[i:i])
+is_dark(s) = s == 6 || s == 9
 rows = lead_count / across
 small = 0.88
 face(bold, scale) = sprintf("%s,%g", kind eq "svg" ? (bold ? "Helvetica:Bold" : "") : (bold ? "Helvetica Bold" : "Helvetica"), scale * em / (kind eq "svg" ? 1 : point))
-names = smaller(15.5 * em, 0.3 * width)
+names = smaller(12.5 * em, 0.3 * width)
 edge(c) = c == 0 ? 0.0 : names + (c - 1) * (width - names) / (across - 1.0)
-room(i) = edge((i - 1) % across + 1) - edge((i - 1) % across) - 0.7 * em
+room(i) = edge((i - 1) % across + 1) - edge((i - 1) % across) - 0.8 * em
+
+# The numbers of all cells end below each other. They shrink if they must.
+has_parts(i) = (i - 1) % across > 0 && shades[i:i] ne "h" && strstrt(lead[i], " / ") > 0
+part(text, n) = n > 1 ? part(text[strstrt(text, " / ") + 3:*], n - 1) : strstrt(text, " / ") > 0 ? text[1:strstrt(text, " / ") - 1] : text
+own_scale(i) = shades[i:i] eq "u" ? small : 1
+array ends[parts + 1]
+ends[1] = 0.0
+do for [n = 1:parts] {
+    widest = 0
+    do for [i = 1:lead_count] { if (has_parts(i)) { widest = larger(widest, own_scale(i) * wide(part(lead[i], n))) } }
+    ends[n + 1] = ends[n] + widest + (n > 1 ? 0.3 * em : 0)
+}
+stretch = room(2) / larger(ends[parts + 1], 1)
+
 # A list that is too long for one line breaks after its first item.
 listed(text, space) = wide(text) <= space || strstrt(text, ", ") == 0 ? wrapped(text, space) : \
     wrapped(text[1:strstrt(text, ", ") - 1], space)."\n".listed(text[strstrt(text, ", ") + 2:*], space)
-lead_height(i) = 1.25 * em + extra(lead[i], room(i))
+lead_height(i) = 1.25 * em + (has_parts(i) ? 0 : extra(lead[i], room(i)))
 text_height(i) = lead_height(i) + (remark[i] eq "" ? 0 : small * (1.25 * em + leading * breaks(listed(remark[i], room(i) / small))))
+padding(i) = shades[i:i] eq "h" && i > across ? 1.1 * em : shade(i) > 0 ? 0.7 * em : 0.3 * em
 array tops[rows + 1]
 tops[1] = 0
 do for [r = 1:rows] {
     tallest = 0
-    do for [i = (r - 1) * across + 1:r * across] { tallest = larger(tallest, text_height(i) + (shade(i) == 7 ? 0.5 * em : 0)) }
-    tops[r + 1] = tops[r] + tallest + 0.6 * em
+    do for [i = (r - 1) * across + 1:r * across] { tallest = larger(tallest, text_height(i) + padding(i)) }
+    tops[r + 1] = tops[r] + tallest
 }
-height = tops[rows + 1] + 0.3 * em
+
+# The key continues on further lines.
+array key_x[shade_name_count]; array key_y[shade_name_count]
+key_width(s) = small * wide(shade_name[s]) + em
+next_x = 0.0; next_y = tops[rows + 1] + 0.6 * em
+do for [s = 1:shade_name_count] {
+    if (shade_name[s] ne "" && next_x > 0 && next_x + key_width(s) > width) { next_x = 0.0; next_y = next_y + 1.8 * em }
+    key_x[s] = next_x; key_y[s] = next_y
+    next_x = next_x + (shade_name[s] eq "" ? 0 : key_width(s))
+}
+height = next_y + 2.1 * em
 eval terminal
+
+box = 'set object rectangle from screen (x0 + 1.0) / width, screen from_top(y0 + 1) to screen (x1 - 1.0) / width, screen from_top(y1 - 1) \
+    behind fc rgb fills[s] fs solid border lc rgb (s == 7 ? frame : s == 1 ? grid : fills[s]) lw 0.5'
 do for [i = 1:lead_count] {
-    r = (i - 1) / across + 1; c = (i - 1) % across
-    if (shade(i) <= 5) {
-        set object rectangle from screen (edge(c) + 1) / width, screen from_top(tops[r] + 1) to screen (edge(c + 1) - 1) / width, \
-            screen from_top(tops[r + 1] - 1) behind fc rgb fills[shade(i)] fs solid border lc rgb (shade(i) == 5 ? pale : fills[shade(i)]) lw 0.5
-    }
-    ink = shade(i) == 4 ? "white" : "black"
-    start = (edge(c) + 0.45 * em) / width
+    r = (i - 1) / across + 1; c = (i - 1) % across; s = shade(i)
+    if (s > 0) { x0 = edge(c); x1 = edge(c + 1); y0 = tops[r]; y1 = tops[r + 1]; eval box }
+    ink = is_dark(s) ? "white" : "black"
+    start = edge(c) + 0.4 * em
     line = (tops[r] + tops[r + 1] - text_height(i)) / 2 + 0.62 * em
-    bold = shade(i) == 7 || (shade(i) >= 2 && shade(i) <= 4)
-    set label wrapped(lead[i], room(i)) at screen start, screen from_top(line) left front tc rgb ink font face(bold, 1)
-    set label listed(remark[i], room(i) / small) at screen start, screen from_top(line + lead_height(i) - 0.08 * em) left front tc rgb ink font face(0, small)
+    if (has_parts(i)) {
+        do for [n = 1:parts] {
+            set label part(lead[i], n) at screen (start + stretch * ends[n + 1]) / width, screen from_top(line) right front tc rgb ink \
+                font face(0, own_scale(i) * smaller(stretch, 1))
+        }
+    } else {
+        set label wrapped(lead[i], room(i)) at screen start / width, screen from_top(line) left front tc rgb ink font face(shades[i:i] eq "h", 1)
+    }
+    set label listed(remark[i], room(i) / small) at screen start / width, screen from_top(line + lead_height(i) - 0.08 * em) left front tc rgb ink font face(0, small)
+}
+do for [s = 1:shade_name_count] {
+    if (shade_name[s] ne "") {
+        x0 = key_x[s]; x1 = x0 + key_width(s); y0 = key_y[s]; y1 = y0 + 1.7 * em; eval box
+        set label shade_name[s] at screen (x0 + x1) / 2 / width, screen from_top((y0 + y1) / 2) centre front tc rgb (is_dark(s) ? "white" : "black") font face(0, small)
+    }
 }
 unset border; unset tics
 set margins 0, 0, 0, 0

@@ -1,14 +1,19 @@
-/* Plots a sweep over named fault sets as a table of shaded cells, with the costs below. */
+/* Plots a sweep over named fault sets as a table of shaded cells, with the costs below. With --measure, the cells show
+ * these measures instead, and the first one decides their shades. */
+#include <math.h>
+
 #include "analysis/figure/figure.h"
 #include "analysis/result/matrix.h"
 #include "analysis/text/say.h"
 
-enum { COLUMNS_MAX = 8, ROWS_MAX = 40 };
-enum { SHADE_NAME = GRADE_UNSURE + 1, SHADE_HEAD }; /* they follow enum matrix_grade in plots/matrix.gp */
+enum { COLUMNS_MAX = 8, ROWS_MAX = 40, COLUMNS_ON_A_PAGE = 4 };
 #define FULL_WIDTH_PX (180 / 25.4 * 96)
+/* In the variable `shades` of plots/matrix.gp, next to the digits of enum matrix_shade */
+enum { STYLE_PLAIN = 'p', STYLE_HEAD = 'h', STYLE_UNITS = 'u' };
 
 struct sheet {
     struct drawing *drawing;
+    const struct results *results;
     const struct fault_matrix *matrix;
     GArray *columns;            /* guint: the variants that are shown */
     GPtrArray *leads, *remarks; /* by cell, row by row */
@@ -16,68 +21,222 @@ struct sheet {
 };
 
 /* Takes the text, whose second line is the remark. */
-static void sheet_add(const struct sheet *sheet, char *text, int shade)
+static void sheet_add(const struct sheet *sheet, char *text, int style)
 {
     char *remark = strchr(text, '\n');
     if (remark != NULL)
         *remark++ = '\0';
     g_ptr_array_add(sheet->leads, text);
     g_ptr_array_add(sheet->remarks, g_strdup(remark != NULL ? remark : ""));
-    g_string_append_printf(sheet->shades, "%d", shade);
+    g_string_append_c(sheet->shades, (char)style);
+}
+
+static guint variant_in(const struct sheet *sheet, guint column)
+{
+    return g_array_index(sheet->columns, guint, column);
 }
 
 static void head_add(const struct sheet *sheet, const char *title)
 {
-    sheet_add(sheet, g_strdup(title), SHADE_HEAD);
-    for (guint i = 0; i < sheet->columns->len; i++)
-        sheet_add(sheet,
-                  g_strdup(figure_label(sheet->drawing,
-                                        matrix_variant(sheet->matrix, g_array_index(sheet->columns, guint, i)))),
-                  SHADE_HEAD);
-}
-
-static void numbers_write(const struct sheet *sheet, guint set, guint variant)
-{
-    bool tested = field(matrix_cell(sheet->matrix, set, variant), "untested") == NULL;
-    for (enum matrix_measure id = 0; tested && id < MATRIX_MEASURES; id++) {
-        struct json_object *value = matrix_value(sheet->matrix, set, variant, id);
-        struct interval estimate = field_interval(value, "estimate");
-        if (value == NULL)
-            continue;
-        table_text(sheet->drawing, matrix_variant(sheet->matrix, variant));
-        table_text(sheet->drawing, field_text(matrix_set(sheet->matrix, set), "name"));
-        table_text(sheet->drawing, matrix_rows[id].key);
-        table_interval(sheet->drawing, &estimate);
-        table_number(sheet->drawing, field_number(value, "hits"));
-        table_number(sheet->drawing, field_number(value, "blamed"));
-        table_row_end(sheet->drawing);
+    sheet_add(sheet, g_strdup(title), STYLE_HEAD);
+    for (guint i = 0; i < sheet->columns->len; i++) {
+        g_autofree char *remark = matrix_variant_remark(sheet->matrix, variant_in(sheet, i));
+        const char *label = figure_label(sheet->drawing, matrix_variant(sheet->matrix, variant_in(sheet, i)));
+        sheet_add(sheet, g_strconcat(label, "\n", remark, NULL), STYLE_HEAD);
     }
 }
 
-static void sheet_fill(const struct sheet *sheet)
+static void name_add(const struct sheet *sheet, guint set)
+{
+    const char *name = field_text(matrix_set(sheet->matrix, set), "name"), *label = figure_label(sheet->drawing, name);
+    sheet_add(sheet, g_str_equal(label, name) ? matrix_set_words(sheet->matrix, set) : g_strdup(label), STYLE_PLAIN);
+}
+
+/* `value` has the members `hits` and `blamed`, or is NULL. */
+static void data_write(const struct sheet *sheet, guint set, guint variant, const char *row, struct interval estimate,
+                       struct json_object *value)
+{
+    if (isnan(estimate.centre) || matrix_untested(sheet->matrix, set, variant) != NULL)
+        return;
+    table_text(sheet->drawing, matrix_variant(sheet->matrix, variant));
+    table_text(sheet->drawing, field_text(matrix_set(sheet->matrix, set), "name"));
+    table_text(sheet->drawing, row);
+    table_interval(sheet->drawing, &estimate);
+    table_number(sheet->drawing, field_number(value, "hits"));
+    table_number(sheet->drawing, field_number(value, "blamed"));
+    table_row_end(sheet->drawing);
+}
+
+/* ---- the usual cells ---- */
+
+static void cell_add(const struct sheet *sheet, guint set, guint variant)
 {
     const struct fault_matrix *matrix = sheet->matrix;
-    head_add(sheet, "failure");
-    for (guint set = 0; set < matrix->sets; set++) {
-        const char *name = field_text(matrix_set(matrix, set), "name"), *label = figure_label(sheet->drawing, name);
-        sheet_add(sheet, g_str_equal(label, name) ? matrix_set_words(matrix, set) : g_strdup(label), SHADE_NAME);
-        for (guint i = 0; i < sheet->columns->len; i++) {
-            guint variant = g_array_index(sheet->columns, guint, i);
-            enum matrix_grade grade;
-            char *words = matrix_cell_words(matrix, set, variant, &grade, &(enum matrix_measure){0});
-            sheet_add(sheet, words, (int)grade);
-            numbers_write(sheet, set, variant);
-        }
-    }
-    if (matrix->calm == matrix->sets)
-        return;
-    head_add(sheet, "cost without faults");
+    enum matrix_shade shade = matrix_cell_shade(matrix, set, variant);
+    sheet_add(sheet, matrix_cell_words(matrix, set, variant), '0' + (int)shade);
+    for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++)
+        data_write(sheet, set, variant, matrix_rows[id].key, matrix_estimate(matrix, set, variant, id),
+                   matrix_value(matrix, set, variant, id));
+    if (shade == SHADE_PASS || shade == SHADE_FAIL)
+        data_write(sheet, set, variant, "passed",
+                   (struct interval){.centre = shade == SHADE_PASS, .low = NAN, .high = NAN}, NULL);
+}
+
+static void costs_add(const struct sheet *sheet)
+{
+    head_add(sheet, "without faults");
     for (enum matrix_measure cost = MATRIX_IMPACTS; cost < MATRIX_COSTS_END; cost++) {
-        sheet_add(sheet, g_strdup(matrix_rows[cost].words), SHADE_NAME);
+        sheet_add(sheet, g_strdup(matrix_rows[cost].words), STYLE_PLAIN);
         for (guint i = 0; i < sheet->columns->len; i++)
-            sheet_add(sheet, matrix_value_words(matrix, matrix->calm, g_array_index(sheet->columns, guint, i), cost),
-                      GRADE_MINOR);
+            sheet_add(sheet, matrix_value_words(sheet->matrix, sheet->matrix->calm, variant_in(sheet, i), cost),
+                      STYLE_PLAIN);
     }
+}
+
+static void usual_fill(const struct sheet *sheet, GPtrArray *key)
+{
+    const struct fault_matrix *matrix = sheet->matrix;
+    sheet_add(sheet, g_strdup(""), STYLE_UNITS);
+    for (guint i = 0; i < sheet->columns->len; i++)
+        sheet_add(sheet, g_strdup(MATRIX_HEADS), STYLE_UNITS);
+    for (guint set = 0; set < matrix->sets; set++) {
+        name_add(sheet, set);
+        for (guint i = 0; i < sheet->columns->len; i++)
+            cell_add(sheet, set, variant_in(sheet, i));
+    }
+    if (matrix->calm < matrix->sets)
+        costs_add(sheet);
+    for (int shade = 0; shade < SHADES; shade++)
+        g_ptr_array_add(key,
+                        g_strdup(strchr(sheet->shades->str, '0' + shade) != NULL ? matrix_shade_words[shade] : ""));
+}
+
+/* ---- --measure ---- */
+
+static struct interval measure_of(const struct sheet *sheet, guint set, guint variant, const char *path)
+{
+    struct json_object *point = matrix_point(sheet->matrix, set, variant);
+    for (guint i = 0; point != NULL && i < sheet->results->variants->len; i++)
+        if (variant_entry(sheet->results, variant_at(sheet->results, i)) == point)
+            return result_interval(variant_at(sheet->results, i), path);
+    return (struct interval){.centre = NAN, .low = NAN, .high = NAN};
+}
+
+struct scale { /* of the shades */
+    double best, worst;
+};
+
+/* Outside the scorecard, a share is an availability, and any other measure is an impact or a cost. */
+static struct scale scale_of(const struct sheet *sheet, const char *path)
+{
+    double least = NAN, most = NAN;
+    for (guint i = 0; i < sheet->matrix->sets * sheet->columns->len; i++) {
+        double value =
+            measure_of(sheet, i / sheet->columns->len, variant_in(sheet, i % sheet->columns->len), path).centre;
+        least = fmin(least, value);
+        most = fmax(most, value);
+    }
+    const struct score_row *row = score_row_at(path);
+    bool more_is_better = row != NULL ? row->more_is_better : measure_unit_at(path) == MEASURE_SHARE;
+    return more_is_better ? (struct scale){most, least} : (struct scale){least, most};
+}
+
+/* Only the best value is pale, so that one loss differs from none. */
+static enum matrix_shade shade_on(struct scale scale, double value)
+{
+    if (!isfinite(value))
+        return SHADE_UNSURE;
+    if (value == scale.best)
+        return SHADE_FULL;
+    double share = (value - scale.best) / (scale.worst - scale.best);
+    return (enum matrix_shade)fmin(fmax(ceil(share * SHADE_UNDER_50), SHADE_UNDER_100), SHADE_UNDER_50);
+}
+
+static void measure_cell_add(const struct sheet *sheet, guint set, guint variant, struct scale scale)
+{
+    GStrv paths = sheet->drawing->measures;
+    struct json_object *point = matrix_point(sheet->matrix, set, variant);
+    GString *text = g_string_new(NULL);
+    for (char **path = paths; point != NULL && *path != NULL; path++) {
+        struct interval value = measure_of(sheet, set, variant, *path);
+        g_autofree char *number = matrix_number_words(point, measure_unit_at(*path), value);
+        g_string_append_printf(text, "%s%s", number, path[1] != NULL ? MATRIX_JOINT : "\n");
+        data_write(sheet, set, variant, *path, value, NULL);
+    }
+    g_autofree char *verdict = matrix_verdict_words(sheet->matrix, set, variant);
+    bool tested = matrix_untested(sheet->matrix, set, variant) == NULL;
+    enum matrix_shade shade = tested ? shade_on(scale, measure_of(sheet, set, variant, *paths).centre) : SHADE_UNSURE;
+    sheet_add(sheet, g_string_free(g_string_append(text, verdict), FALSE), '0' + (int)shade);
+}
+
+static void measures_fill(const struct sheet *sheet, GPtrArray *key)
+{
+    const char *first = sheet->drawing->measures[0];
+    struct scale scale = scale_of(sheet, first);
+    for (guint set = 0; set < sheet->matrix->sets; set++) {
+        name_add(sheet, set);
+        for (guint i = 0; i < sheet->columns->len; i++)
+            measure_cell_add(sheet, set, variant_in(sheet, i), scale);
+    }
+    for (int shade = SHADE_FULL; shade <= (scale.best != scale.worst ? SHADE_UNDER_50 : SHADE_FULL); shade++) {
+        g_autofree char *end =
+            rounded_words(measure_unit_at(first), scale.best + shade * (scale.worst - scale.best) / SHADE_UNDER_50);
+        const char *towards = scale.worst > scale.best ? "up to " : "down to ";
+        g_ptr_array_add(key, g_strconcat(shade > SHADE_FULL ? towards : "", end, NULL));
+    }
+}
+
+static void measures_note(const struct sheet *sheet)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (char **path = sheet->drawing->measures; *path != NULL; path++)
+        g_ptr_array_add(names, measure_words(sheet->drawing, *path));
+    g_autofree char *list = list_words(names);
+    double runs = field_number(sheet->matrix->result, "runs");
+    figure_note(sheet->drawing, "Each cell shows %s, from %.0f run%s.%s", list, runs, plural_ending(runs),
+                names->len > 1 ? " The first one decides its shade." : "");
+}
+
+static bool measures_fit(const struct sheet *sheet)
+{
+    GStrv paths = sheet->drawing->measures;
+    if (g_strv_length(paths) > MATRIX_SHOWN) {
+        figure_refuse(sheet->drawing, "a cell of a matrix shows at most %d measures", MATRIX_SHOWN);
+        return false;
+    }
+    for (char **path = paths; *path != NULL; path++)
+        if (isnan(scale_of(sheet, *path).best)) {
+            figure_refuse(sheet->drawing, "no cell has a value of %s", *path);
+            return false;
+        }
+    return true;
+}
+
+/* ---- the figure ---- */
+
+static void sheet_write(const struct sheet *sheet)
+{
+    struct drawing *drawing = sheet->drawing, unlabelled = {.script = drawing->script};
+    g_autoptr(GPtrArray) key = g_ptr_array_new_with_free_func(g_free); /* by shade; "": it is not used */
+    table_begin(drawing, "cells", "variant,faults,row,value,low,high,hits,blamed");
+    head_add(sheet, "failure");
+    (drawing->measures != NULL ? measures_fill : usual_fill)(sheet, key);
+    table_end(drawing);
+    script_names(&unlabelled, "lead", sheet->leads);
+    script_names(&unlabelled, "remark", sheet->remarks);
+    script_names(&unlabelled, "shade_name", key);
+    script_take(drawing->script, "shades", g_strdup(sheet->shades->str));
+    g_string_append_printf(drawing->script, "across = %u\nparts = %u\n", sheet->columns->len + 1,
+                           drawing->measures != NULL ? g_strv_length(drawing->measures) : MATRIX_SHOWN);
+    if (drawing->size.width_px == 0)
+        drawing->size.width_px =
+            FULL_WIDTH_PX * (MAX(sheet->columns->len, COLUMNS_ON_A_PAGE) + 1) / (COLUMNS_ON_A_PAGE + 1);
+    g_autofree char *legend = matrix_legend(sheet->matrix), *further = matrix_further_words(sheet->matrix);
+    if (drawing->measures != NULL)
+        measures_note(sheet);
+    else
+        figure_note(drawing, "%s%s%s", legend, *further != '\0' ? " " : "", further);
+    figure_method(drawing, "Darker cells are worse.");
 }
 
 int figure_matrix(struct drawing *drawing, const struct results *results)
@@ -94,26 +253,12 @@ int figure_matrix(struct drawing *drawing, const struct results *results)
             COLUMNS_MAX, ROWS_MAX);
         return EXIT_USAGE;
     }
-    if (drawing->measures != NULL) {
-        figure_refuse(drawing, "a matrix shows all impacts: remove --measure, or add --kind sweep");
-        return EXIT_USAGE;
-    }
     g_autoptr(GPtrArray) leads = g_ptr_array_new_with_free_func(g_free),
                          remarks = g_ptr_array_new_with_free_func(g_free);
-    const struct sheet sheet = {drawing, &matrix, columns, leads, remarks, g_string_new(NULL)};
-    table_begin(drawing, "cells", "variant,faults,row,value,low,high,hits,blamed");
-    sheet_fill(&sheet);
-    table_end(drawing);
-    struct drawing unlabelled = {.script = drawing->script};
-    script_names(&unlabelled, "lead", leads);
-    script_names(&unlabelled, "remark", remarks);
-    script_take(drawing->script, "shades", g_string_free(sheet.shades, FALSE));
-    g_string_append_printf(drawing->script, "across = %u\n", columns->len + 1);
-    if (drawing->size.width_px == 0)
-        drawing->size.width_px = FULL_WIDTH_PX;
-    g_autofree char *legend = matrix_legend(&matrix);
-    figure_note(drawing, "Darker cells are worse. %s", legend);
-    figure_method(drawing,
-                  "Darker cells have a worse impact: stops and late jobs, then duplicates and reordering, then loss.");
+    g_autoptr(GString) shades = g_string_new(NULL);
+    const struct sheet sheet = {drawing, results, &matrix, columns, leads, remarks, shades};
+    if (drawing->measures != NULL && !measures_fit(&sheet))
+        return EXIT_USAGE;
+    sheet_write(&sheet);
     return EXIT_HELD;
 }

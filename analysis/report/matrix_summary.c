@@ -1,167 +1,223 @@
-/* Sums up the trade-off in a matrix. Every loss is reported. Any other claim needs a significant difference, which the
- * result lists as `worse_than`, and no claim compares a cell that its faults have missed. */
+/* Sums up a matrix with a sentence on what each variant gains and costs. Every loss is reported. Any other claim needs
+ * a significant difference, which the result lists as `worse_than`, and no claim compares a cell that its faults have
+ * missed. If a large difference is not significant, a last sentence says that the runs are too few. */
 #include <math.h>
 
 #include "analysis/report/report_matrix.h"
-#include "analysis/result/scorecard.h"
-#include "analysis/text/measure_names.h"
 
-struct tally { /* of the failures of one variant */
-    guint variant, tested, worse;
-    guint counted; /* in the summary: each one with a loss, or else those in which it was worse */
-    double most;   /* the largest mean among these */
+static guint failure_count(const struct fault_matrix *matrix)
+{
+    return matrix->sets - (matrix->calm < matrix->sets);
+}
+
+static bool is_tested_failure(const struct fault_matrix *matrix, guint set, guint variant)
+{
+    return set != matrix->calm && matrix_untested(matrix, set, variant) == NULL;
+}
+
+static bool is_worse(const struct fault_matrix *matrix, guint set, guint variant, guint other,
+                     enum matrix_measure measure)
+{
+    g_autoptr(GPtrArray) better = field_texts(matrix_value(matrix, set, variant, measure), "worse_than");
+    return g_ptr_array_find_with_equal_func(better, matrix_variant(matrix, other), g_str_equal, NULL);
+}
+
+static bool is_behind(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
+{
+    return field_count(matrix_value(matrix, set, variant, measure), "worse_than") > 0;
+}
+
+/* Whether it is better than some variant, and worse than none. */
+static bool is_ahead(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
+{
+    for (guint other = 0; other < matrix->variants; other++)
+        if (is_worse(matrix, set, other, variant, measure))
+            return !is_behind(matrix, set, variant, measure);
+    return false;
+}
+
+static bool loses(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
+{
+    return matrix_estimate(matrix, set, variant, measure).centre > 0;
+}
+
+struct tally { /* of the failures in which a variant meets a condition */
+    guint count;
+    double worst; /* mean among them */
 };
 
-static struct tally tally_of(const struct fault_matrix *matrix, guint variant, enum matrix_measure measure)
+typedef bool cell_condition(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure);
+
+static struct tally tally_of(const struct fault_matrix *matrix, guint variant, enum matrix_measure measure,
+                             cell_condition *condition)
 {
-    struct tally tally = {.variant = variant};
+    struct tally tally = {.worst = NAN};
     for (guint set = 0; set < matrix->sets; set++) {
-        struct json_object *value = matrix_value(matrix, set, variant, measure);
-        bool loses = measure == MATRIX_LOST && field_number(value, "hits") > 0;
-        bool is_worse = field_count(value, "worse_than") > 0;
-        if (set == matrix->calm || (field(matrix_cell(matrix, set, variant), "untested") != NULL && !loses))
+        if (set == matrix->calm || !condition(matrix, set, variant, measure))
             continue;
-        tally.tested++;
-        tally.worse += is_worse;
-        tally.counted += loses || is_worse;
-        tally.most = fmax(tally.most, loses || is_worse ? field_number(value, "blamed") : 0);
+        double value = matrix_estimate(matrix, set, variant, measure).centre;
+        tally.count++;
+        tally.worst = measure == MATRIX_AVAILABILITY ? fmin(tally.worst, value) : fmax(tally.worst, value);
     }
     return tally;
 }
 
-static gint worst_first(gconstpointer a, gconstpointer b)
+/* ---- one variant ---- */
+
+struct balance {
+    const struct fault_matrix *matrix;
+    guint variant;
+    GPtrArray *gains, *costs; /* clauses */
+    bool has_loss;
+};
+
+static void loss_weigh(struct balance *balance)
 {
-    const struct tally *one = a, *other = b;
-    if (one->counted != other->counted)
-        return one->counted > other->counted ? -1 : 1;
-    return (one->most < other->most) - (one->most > other->most);
+    const struct fault_matrix *matrix = balance->matrix;
+    struct tally lost = tally_of(matrix, balance->variant, MATRIX_LOST, loses);
+    bool when_calm = loses(matrix, matrix->calm, balance->variant, MATRIX_LOST);
+    guint tested = 0, failures = failure_count(matrix);
+    for (guint set = 0; set < matrix->sets; set++)
+        tested += is_tested_failure(matrix, set, balance->variant);
+    g_autofree char *most = rounded_words(MEASURE_COUNT, lost.worst);
+    balance->has_loss = when_calm || lost.count > 0;
+    if (when_calm)
+        g_ptr_array_add(balance->costs, g_strdup("lost messages even without a fault"));
+    else if (lost.count > 0)
+        g_ptr_array_add(balance->costs, g_strdup_printf("lost messages in %u of %u failure%s (up to %s)", lost.count,
+                                                        failures, plural_ending(failures), most));
+    else if (tested == failures)
+        g_ptr_array_add(balance->gains, g_strdup("lost nothing"));
+    else if (tested > 0)
+        g_ptr_array_add(balance->gains,
+                        g_strdup_printf("lost nothing in the %u tested failure%s", tested, plural_ending(tested)));
 }
 
-/* "async lost messages in 7 of 10 failures (up to 69 in an average run), active in 1 (up to 6), and sync in none".
- * NULL: no variant did. */
-static char *counts_clause(const struct fault_matrix *matrix, enum matrix_measure measure, const char *verb)
+/* Adds a cost if the variant was worse than another one. Returns whether it did. */
+static bool drawback_weigh(struct balance *balance, enum matrix_measure measure, const char *verb, const char *towards)
 {
-    guint failures = matrix->sets - (matrix->calm < matrix->sets);
-    g_autoptr(GArray) tallies = g_array_new(FALSE, FALSE, sizeof(struct tally));
+    struct tally behind = tally_of(balance->matrix, balance->variant, measure, is_behind);
+    g_autofree char *worst = rounded_words(matrix_rows[measure].unit, behind.worst);
+    if (is_behind(balance->matrix, balance->matrix->calm, balance->variant, measure))
+        g_ptr_array_add(balance->costs, g_strconcat(verb, " even without a fault", NULL));
+    else if (behind.count > 0)
+        g_ptr_array_add(balance->costs, g_strdup_printf("%s in %u failure%s (%s %s)", verb, behind.count,
+                                                        plural_ending(behind.count), towards, worst));
+    else
+        return false;
+    return true;
+}
+
+/* Downtime, stops and slow jobs have the same cause, so the first one that differs speaks for all. */
+static void availability_weigh(struct balance *balance)
+{
+    guint ahead = tally_of(balance->matrix, balance->variant, MATRIX_AVAILABILITY, is_ahead).count;
+    if (ahead > 0)
+        g_ptr_array_add(balance->gains,
+                        g_strdup_printf("had the best availability in %u failure%s", ahead, plural_ending(ahead)));
+    if (drawback_weigh(balance, MATRIX_AVAILABILITY, "was less available", "down to") ||
+        drawback_weigh(balance, MATRIX_STOP, "stopped longer", "up to"))
+        return;
+    drawback_weigh(balance, MATRIX_SLOWEST, "had slower jobs", "up to");
+}
+
+static void costs_weigh(struct balance *balance)
+{
+    static const char *const verbs[MATRIX_COSTS_END] = {[MATRIX_CONFIRM] = "confirmed more slowly",
+                                                        [MATRIX_END_TO_END] = "took longer from end to end",
+                                                        [MATRIX_BYTES] = "sent more bytes"};
+    const struct fault_matrix *matrix = balance->matrix;
+    if (is_ahead(matrix, matrix->calm, balance->variant, MATRIX_CONFIRM))
+        g_ptr_array_add(balance->gains, g_strdup("confirmed fastest"));
+    for (enum matrix_measure cost = MATRIX_IMPACTS; cost < MATRIX_COSTS_END; cost++)
+        if (verbs[cost] != NULL && is_behind(matrix, matrix->calm, balance->variant, cost))
+            g_ptr_array_add(balance->costs, g_strdup(verbs[cost]));
+}
+
+/* "lost nothing, but confirmed more slowly". The text is empty if nothing is known about the variant. */
+static char *balance_words(const struct fault_matrix *matrix, guint variant, bool *ret_has_loss)
+{
+    enum { COSTS_MAX = 3 };
+    g_autoptr(GPtrArray) gains = g_ptr_array_new_with_free_func(g_free), costs = g_ptr_array_new_with_free_func(g_free);
+    struct balance balance = {.matrix = matrix, .variant = variant, .gains = gains, .costs = costs};
+    loss_weigh(&balance);
+    availability_weigh(&balance);
+    drawback_weigh(&balance, MATRIX_DUPLICATED, "had more duplicates", "up to");
+    costs_weigh(&balance);
+    g_ptr_array_set_size(costs, (gint)MIN(costs->len, COSTS_MAX));
+    g_autofree char *good = names_words(gains, G_MAXUINT), *bad = names_words(costs, G_MAXUINT);
+    *ret_has_loss = balance.has_loss;
+    return g_strconcat(good, gains->len > 0 && costs->len > 0 ? ", but " : "", bad, NULL);
+}
+
+/* ---- differences that the runs cannot decide ---- */
+
+static double impact_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
+{
+    double value = matrix_estimate(matrix, set, variant, measure).centre;
+    return measure == MATRIX_AVAILABILITY ? 1 - value : value;
+}
+
+/* Whether a variant looks worse than another in this row, although no test shows that it is worse than any. */
+static bool row_is_undecided(const struct fault_matrix *matrix, guint set, enum matrix_measure measure)
+{
+    for (guint i = 0; i < matrix->variants * matrix->variants; i++) {
+        guint one = i / matrix->variants, other = i % matrix->variants;
+        if (!is_tested_failure(matrix, set, one) || !is_tested_failure(matrix, set, other))
+            continue;
+        double impact = impact_of(matrix, set, one, measure);
+        if (impact >= matrix_rows[measure].minor && impact > MATRIX_MATERIAL * impact_of(matrix, set, other, measure) &&
+            matrix_value(matrix, set, one, measure) != NULL && !is_behind(matrix, set, one, measure))
+            return true;
+    }
+    return false;
+}
+
+/* A variant that has lost significantly more in one row needs no further proof in the others. */
+static bool loss_is_undecided(const struct fault_matrix *matrix)
+{
+    bool differs = false, significant = false;
+    for (guint set = 0; set < matrix->sets; set++)
+        differs |= row_is_undecided(matrix, set, MATRIX_LOST);
     for (guint variant = 0; variant < matrix->variants; variant++)
-        g_array_append_vals(tallies, (struct tally[]){tally_of(matrix, variant, measure)}, 1);
-    g_array_sort(tallies, worst_first);
-    g_autoptr(GPtrArray) spared = g_ptr_array_new_with_free_func(g_free);
-    GString *text = g_string_new(NULL);
-    for (guint i = 0; i < tallies->len; i++) {
-        struct tally own = g_array_index(tallies, struct tally, i);
-        g_autofree char *most = rounded_words(matrix_rows[measure].unit, own.most);
-        g_autofree char *name = g_strdup_printf(own.tested < failures ? "%s (tested in %u)" : "%s",
-                                                matrix_variant(matrix, own.variant), own.tested);
-        if (own.counted > 0 && i == 0)
-            g_string_printf(text, "%s %s in %u of %u failure%s (up to %s%s)", name, verb, own.counted, failures,
-                            plural_ending(failures), most, measure == MATRIX_LOST ? " in an average run" : "");
-        else if (own.counted > 0)
-            g_string_append_printf(text, ", %s%s in %u (up to %s)", i + 1 == tallies->len ? "and " : "", name,
-                                   own.counted, most);
-        else if (own.tested > 0)
-            g_ptr_array_add(spared, g_steal_pointer(&name));
-    }
-    g_autofree char *list = names_words(spared, G_MAXUINT);
-    if (text->len > 0 && spared->len > 0)
-        g_string_append_printf(text, ", and %s in none", list);
-    return g_string_free(text, text->len == 0);
+        significant |= tally_of(matrix, variant, MATRIX_LOST, is_behind).count > 0;
+    return differs && !significant;
 }
 
-static void sentence_add(struct report *report, enum severity severity, const char *clause, const char *ending)
+static void undecided_add(struct report *report, const struct fault_matrix *matrix)
 {
-    report_harm(report, severity, "%c%s%s.", g_ascii_toupper(*clause), clause + 1, ending);
+    g_autoptr(GPtrArray) open = g_ptr_array_new_with_free_func(g_free);
+    guint rows = 0;
+    for (guint set = 0; set < matrix->sets; set++)
+        rows += row_is_undecided(matrix, set, MATRIX_AVAILABILITY);
+    if (loss_is_undecided(matrix))
+        g_ptr_array_add(open, g_strdup("the losses"));
+    if (rows > 0)
+        g_ptr_array_add(open, g_strdup_printf("the availability in %u failure%s", rows, plural_ending(rows)));
+    g_autofree char *list = list_words(open);
+    if (open->len > 0)
+        report_add(report, BLOCK_ANSWER, "The runs are too few to rank %s: raise --runs.", list);
 }
 
-static void loss_add(struct report *report, const struct fault_matrix *matrix)
+/* Variants with the same gains and costs share a sentence. */
+void matrix_summary_add(struct report *report, const struct fault_matrix *matrix)
 {
-    g_autofree char *clause = counts_clause(matrix, MATRIX_LOST, "lost messages");
-    bool significant = matrix->variants == 1, when_calm = false;
-    for (guint variant = 0; variant < matrix->variants; variant++) {
-        significant |= tally_of(matrix, variant, MATRIX_LOST).worse > 0;
-        when_calm |= field_number(matrix_value(matrix, matrix->calm, variant, MATRIX_LOST), "hits") > 0;
-    }
-    const char *ending = when_calm                       ? "; messages were lost even without a fault"
-                         : significant || clause == NULL ? ""
-                                                         : "; with so few runs, that difference could be chance";
-    sentence_add(report, clause != NULL || when_calm ? SEVERITY_LOST : SEVERITY_NONE,
-                 clause != NULL ? clause : "no failure lost a message in these runs", ending);
-}
-
-/* The first of these measures that differs. */
-static void delay_add(struct report *report, const struct fault_matrix *matrix)
-{
-    static const char *const verbs[] = {[MATRIX_STOP] = "stopped clearly longer than another design",
-                                        [MATRIX_DELIVERY_STOP] =
-                                            "stopped delivering clearly longer than another design",
-                                        [MATRIX_LATE] = "had clearly more late jobs than another design"};
-    g_autofree char *clause = NULL;
-    for (enum matrix_measure measure = MATRIX_STOP; measure <= MATRIX_LATE && clause == NULL; measure++)
-        clause = counts_clause(matrix, measure, verbs[measure]);
-    sentence_add(report, SEVERITY_NONE,
-                 clause != NULL ? clause : "these runs show no significant difference in stops of a second or more",
-                 "");
-}
-
-/* "reordered more in 2 failures and sent more bytes". The text is empty if the variant has no such drawback. */
-static char *drawbacks_of(const struct fault_matrix *matrix, guint variant)
-{
-    enum { DRAWBACKS_MAX = 3 };
-    static const char *const verbs[MATRIX_COSTS_END] = {
-        [MATRIX_FAILED] = "failed more publishes",
-        [MATRIX_DROPPED] = "dropped more jobs",
-        [MATRIX_UNFINISHED] = "left more jobs unfinished",
-        [MATRIX_DUPLICATED] = "had more duplicates",
-        [MATRIX_REORDERED] = "reordered more",
-        [MATRIX_CONFIRM] = "confirmed more slowly",
-        [MATRIX_END_TO_END] = "took longer from end to end",
-        [MATRIX_BYTES] = "sent more bytes",
-    };
-    g_autoptr(GPtrArray) clauses = g_ptr_array_new_with_free_func(g_free);
-    for (enum matrix_measure measure = 0; measure < MATRIX_COSTS_END && clauses->len < DRAWBACKS_MAX; measure++) {
-        guint failures = tally_of(matrix, variant, measure).worse;
-        bool when_calm = field_count(matrix_value(matrix, matrix->calm, variant, measure), "worse_than") > 0;
-        if (verbs[measure] != NULL && when_calm)
-            g_ptr_array_add(clauses,
-                            g_strconcat(verbs[measure], measure < MATRIX_IMPACTS ? " even without a fault" : "", NULL));
-        else if (verbs[measure] != NULL && failures > 0)
-            g_ptr_array_add(clauses,
-                            g_strdup_printf("%s in %u failure%s", verbs[measure], failures, plural_ending(failures)));
-    }
-    return names_words(clauses, G_MAXUINT);
-}
-
-/* Variants with the same drawbacks share a clause. */
-static void drawbacks_add(struct report *report, const struct fault_matrix *matrix)
-{
-    g_autoptr(GPtrArray) drawbacks = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GString) text = g_string_new(NULL);
+    g_autoptr(GPtrArray) balances = g_ptr_array_new_with_free_func(g_free);
+    g_autofree bool *has_loss = g_new0(bool, matrix->variants + 1);
     for (guint variant = 0; variant < matrix->variants; variant++)
-        g_ptr_array_add(drawbacks, drawbacks_of(matrix, variant));
+        g_ptr_array_add(balances, balance_words(matrix, variant, &has_loss[variant]));
     for (guint variant = 0, first; variant < matrix->variants; variant++) {
-        const char *own = drawbacks->pdata[variant];
-        g_ptr_array_find_with_equal_func(drawbacks, own, g_str_equal, &first);
+        const char *own = balances->pdata[variant];
+        g_ptr_array_find_with_equal_func(balances, own, g_str_equal, &first);
         if (*own == '\0' || first < variant)
             continue;
         g_autoptr(GPtrArray) names = g_ptr_array_new();
         for (guint other = variant; other < matrix->variants; other++)
-            if (g_str_equal(drawbacks->pdata[other], own))
+            if (g_str_equal(balances->pdata[other], own))
                 g_ptr_array_add(names, (gpointer)matrix_variant(matrix, other));
         g_autofree char *list = names_words(names, G_MAXUINT);
-        g_string_append_printf(text, "%s%s %s", text->len > 0 ? "; " : "", list, own);
+        *list = g_ascii_toupper(*list);
+        report_harm(report, has_loss[variant] ? SEVERITY_LOST : SEVERITY_NONE, "%s %s.", list, own);
     }
-    if (text->len > 0)
-        sentence_add(report, SEVERITY_NONE, text->str, "");
-}
-
-void matrix_summary_add(struct report *report, const struct fault_matrix *matrix)
-{
-    guint tested = 0;
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        tested += tally_of(matrix, variant, MATRIX_LOST).tested > 0;
-    if (tested > 0)
-        loss_add(report, matrix);
-    if (tested > 1)
-        delay_add(report, matrix);
-    drawbacks_add(report, matrix);
+    undecided_add(report, matrix);
 }

@@ -36,8 +36,8 @@ enum grid_tone {
     TONE_GOOD = 'g',
     TONE_UNCOUNTED = 'u',
     TONE_RISK = 'r',
-    TONE_ANOMALY = 'a',
-    TONE_LOSS = 'l'
+    TONE_LOSS = 'l',
+    TONE_SHADES = '0', /* a matrix adds its enum matrix_shade */
 };
 
 struct page_table {
@@ -56,7 +56,8 @@ struct page_table {
     GString *diagram, *narrow_diagram;
     GArray *scorecards; /* struct scorecard_column: the values behind the cells. NULL: it is no scorecard */
     guint64 minor_rows; /* of a scorecard, a bit for each row that the terminal may fold; the head is row 0 */
-    /* A matrix: for each cell, the struct report that it opens in HTML, or NULL. The terminal wraps such cells. */
+    /* A matrix: for each cell, the struct report that it opens in HTML, or NULL. Row 1 names the numbers of a cell,
+     * which MATRIX_JOINT separates. */
     GPtrArray *details;
     guint second_head; /* of a matrix: the row that heads its lower part; 0: none */
 };

@@ -7,97 +7,8 @@
 #include "analysis/report/internal.h"
 #include "analysis/report/majority_note.h"
 #include "analysis/report/overload_words.h"
-#include "analysis/report/scorecard_table.h"
 
-static enum outcome_kind cell_outcome(const struct fault_matrix *matrix, guint set, guint variant)
-{
-    struct json_object *point = matrix_point(matrix, set, variant);
-    return point != NULL ? result_outcome(point) : OUTCOME_UNTESTED;
-}
-
-static char *cell_name(const struct fault_matrix *matrix, guint set, guint variant)
-{
-    const char *faults = set == matrix->calm ? "no fault" : field_text(matrix_set(matrix, set), "name");
-    return g_strconcat(matrix_variant(matrix, variant), " with ", faults, NULL);
-}
-
-static char *cell_reason(const struct fault_matrix *matrix, guint set, guint variant)
-{
-    const char *untested = field_text_or_null(matrix_cell(matrix, set, variant), "untested");
-    bool failed = cell_outcome(matrix, set, variant) == OUTCOME_FAILED;
-    return untested != NULL && !failed ? g_strdup(untested) : entry_reason(matrix_point(matrix, set, variant));
-}
-
-static char *seed_command(const struct subject *subject, const struct fault_matrix *matrix, guint set, guint variant,
-                          const char *seed)
-{
-    GString *line =
-        g_string_new(subject->wishes.repeat_one != NULL ? subject->wishes.repeat_one : "crashq run scenario.yaml");
-    g_autofree char *faults = g_strconcat("faults=", field_text(matrix_set(matrix, set), "name"), NULL);
-    if (!g_str_equal(matrix_variant(matrix, variant), "base"))
-        command_add(line, "--only", matrix_variant(matrix, variant));
-    command_add(line, "--set", faults);
-    command_add(line, "--seed", seed);
-    return g_string_free(line, FALSE);
-}
-
-/* Runs the seed that failed, or else the one with the most of the cell's worst impact. */
-static char *cell_command(const struct subject *subject, const struct fault_matrix *matrix, guint set, guint variant)
-{
-    enum matrix_measure worst;
-    g_free(matrix_cell_words(matrix, set, variant, &(enum matrix_grade){0}, &worst));
-    const char *seed =
-        field_text(matrix_value(matrix, set, variant, worst < MATRIX_IMPACTS ? worst : MATRIX_LOST), "worst_seed");
-    if (cell_outcome(matrix, set, variant) == OUTCOME_FAILED)
-        seed = field_text(matrix_point(matrix, set, variant), "seed");
-    return seed_command(subject, matrix, set, variant, seed);
-}
-
-/* ---- the tables ---- */
-
-static struct report *cell_details(const struct subject *subject, const struct fault_matrix *matrix, guint set,
-                                   guint variant)
-{
-    struct report *details = report_new();
-    g_autofree char *reason = cell_reason(matrix, set, variant);
-    details->title = cell_name(matrix, set, variant);
-    if (*reason != '\0')
-        report_add(details, BLOCK_TEXT, "%s: %s", outcome_rows[cell_outcome(matrix, set, variant)].shown, reason);
-    if (matrix_point(matrix, set, variant) == NULL)
-        return details;
-    struct page_table *table = report_table(details, "", "k:per run (95 % interval)|n:");
-    for (enum matrix_measure measure = 0; measure < MATRIX_MEASURES; measure++) {
-        struct json_object *value = matrix_value(matrix, set, variant, measure);
-        if (value == NULL || (measure > MATRIX_LOST && measure < MATRIX_DUPLICATED && field_number(value, "hits") == 0))
-            continue;
-        cell_add(table, measure == MATRIX_STOP ? "publishing stop" : matrix_rows[measure].words);
-        cell_take(table, estimate_cell(NULL, matrix_rows[measure].unit, field_interval(value, "estimate")));
-    }
-    struct scorecard card = scorecard_read(matrix_point(matrix, set, variant));
-    static const enum score_id further[] = {SCORE_PUBLISH_AVAILABILITY, SCORE_CONFIRM_P99, SCORE_END_TO_END_P99,
-                                            SCORE_BACKLOG};
-    for (size_t i = 0; i < G_N_ELEMENTS(further); i++) {
-        cell_add(table, score_rows[further[i]].name);
-        cell_take(table, score_cell(&card, further[i]));
-    }
-    g_autofree char *command = cell_command(subject, matrix, set, variant);
-    report_add(details, BLOCK_TEXT, "To reproduce its worst seed, run this in the folder of the result:");
-    report_add(details, BLOCK_CODE, "%s", command);
-    return details;
-}
-
-static void impact_add(const struct subject *subject, struct page_table *table, const struct fault_matrix *matrix,
-                       guint set, guint variant)
-{
-    static const enum grid_tone tones[] = {TONE_GOOD, TONE_RISK, TONE_ANOMALY, TONE_LOSS, TONE_UNCOUNTED};
-    enum matrix_grade grade;
-    enum outcome_kind outcome = cell_outcome(matrix, set, variant);
-    g_autofree char *words = matrix_cell_words(matrix, set, variant, &grade, &(enum matrix_measure){0});
-    const char *joint = strchr(words, '\n') != NULL ? ", " : "\n";
-    cell_take(table, g_strconcat(words, outcome != OUTCOME_HELD ? joint : NULL, outcome_rows[outcome].shown, NULL));
-    cell_tone(table, tones[grade]);
-    cell_open_to(table, cell_details(subject, matrix, set, variant));
-}
+/* ---- the table ---- */
 
 static bool is_expected(const struct fault_matrix *matrix, guint set, guint variant)
 {
@@ -113,47 +24,66 @@ static guint expected_count(const struct fault_matrix *matrix)
     return count;
 }
 
-/* A cell without expectations has nothing to pass, but it can still violate a guarantee or be UNSURE. */
 static char *passes_words(const struct fault_matrix *matrix, guint variant)
 {
     guint judged = 0, passed = 0;
     for (guint set = 0; set < matrix->sets; set++) {
-        bool held = cell_outcome(matrix, set, variant) == OUTCOME_HELD;
-        judged += !held || is_expected(matrix, set, variant);
-        passed += held && is_expected(matrix, set, variant);
+        judged += matrix_has_verdict(matrix, set, variant);
+        passed += matrix_cell_shade(matrix, set, variant) == SHADE_PASS;
     }
     return g_strdup_printf("%u of %u", passed, judged);
+}
+
+static void heads_add(struct page_table *table, const struct fault_matrix *matrix)
+{
+    for (guint variant = 0; variant < matrix->variants; variant++) {
+        g_autofree char *remark = matrix_variant_remark(matrix, variant);
+        g_autofree char *head = g_strconcat(matrix_variant(matrix, variant), *remark != '\0' ? "\n" : "", remark, NULL);
+        column_add(table, 't', head);
+    }
+    cell_add(table, "");
+    for (guint variant = 0; variant < matrix->variants; variant++)
+        cell_add(table, MATRIX_HEADS);
+}
+
+static void costs_add(struct page_table *table, const struct fault_matrix *matrix)
+{
+    table->second_head = page_table_rows(table);
+    cell_add(table, "without faults");
+    for (guint variant = 0; variant < matrix->variants; variant++)
+        cell_add(table, matrix_variant(matrix, variant));
+    for (enum matrix_measure cost = MATRIX_IMPACTS; cost < MATRIX_COSTS_END; cost++) {
+        cell_add(table, matrix_rows[cost].words);
+        for (guint variant = 0; variant < matrix->variants; variant++)
+            cell_take(table, matrix_value_words(matrix, matrix->calm, variant, cost));
+    }
 }
 
 static void grid_add(const struct subject *subject, const struct fault_matrix *matrix)
 {
     g_autoptr(GPtrArray) setup = field_texts(matrix->result, "shared_setup");
-    g_autofree char *list = list_words(setup), *legend = matrix_legend(matrix);
-    g_autofree char *caption =
-        g_strconcat("The impact of each failure", setup->len > 0 ? ", with " : "", list, ".", NULL);
+    g_autofree char *list = list_words(setup), *legend = matrix_legend(matrix), *further = matrix_further_words(matrix);
+    g_autofree char *caption = g_strconcat("Lost and duplicated messages, availability and latency",
+                                           setup->len > 0 ? ", with " : "", list, ".", NULL);
     struct page_table *table = report_table(subject->report, caption, "k:failure");
     table->whole = true;
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        column_add(table, 't', matrix_variant(matrix, variant));
+    heads_add(table, matrix);
     for (guint set = 0; set < matrix->sets; set++) {
         cell_take(table, matrix_set_words(matrix, set));
-        for (guint variant = 0; variant < matrix->variants; variant++)
-            impact_add(subject, table, matrix, set, variant);
+        for (guint variant = 0; variant < matrix->variants; variant++) {
+            cell_take(table, matrix_cell_words(matrix, set, variant));
+            cell_tone(table, (enum grid_tone)(TONE_SHADES + (int)matrix_cell_shade(matrix, set, variant)));
+            cell_open_to(table, matrix_cell_details(subject, matrix, set, variant));
+        }
     }
     if (expected_count(matrix) > 0) {
         cell_add(table, "cells that pass");
         for (guint variant = 0; variant < matrix->variants; variant++)
             cell_take(table, passes_words(matrix, variant));
     }
-    table->second_head = matrix->calm < matrix->sets ? page_table_rows(table) : 0;
-    for (guint column = 0; table->second_head > 0 && column <= matrix->variants; column++)
-        cell_add(table, column > 0 ? matrix_variant(matrix, column - 1) : "cost without faults");
-    for (enum matrix_measure cost = MATRIX_IMPACTS; table->second_head > 0 && cost < MATRIX_COSTS_END; cost++) {
-        cell_add(table, matrix_rows[cost].words);
-        for (guint variant = 0; variant < matrix->variants; variant++)
-            cell_take(table, matrix_value_words(matrix, matrix->calm, variant, cost));
-    }
-    report_add(subject->report, BLOCK_NOTE, "%s", legend);
+    if (matrix->calm < matrix->sets)
+        costs_add(table, matrix);
+    report_add(subject->report, BLOCK_NOTE, "%s%s%s", legend, *further != '\0' ? "\n" : "", further);
     for (int i = 0; i < 2; i++) { /* both go first, where no heading can hide them */
         GPtrArray *blocks = subject->report->blocks;
         g_ptr_array_insert(blocks, 0, g_ptr_array_steal_index(blocks, blocks->len - 1));
@@ -169,16 +99,18 @@ static void verdict_add(const struct subject *subject, const struct fault_matrix
     g_autofree char *example = NULL;
     for (guint i = 0; i < cells; i++) {
         guint set = i / matrix->variants, variant = i % matrix->variants;
-        g_autofree char *name = cell_name(matrix, set, variant), *reason = cell_reason(matrix, set, variant);
-        report_case(subject->report, cell_outcome(matrix, set, variant), reason, "%s", name);
-        if (cell_outcome(matrix, set, variant) == verdict && deciding++ == 0)
+        g_autofree char *name = matrix_cell_name(matrix, set, variant),
+                        *reason = matrix_cell_reason(matrix, set, variant);
+        report_case(subject->report, matrix_outcome(matrix, set, variant), reason, "%s", name);
+        if (matrix_outcome(matrix, set, variant) == verdict && deciding++ == 0)
             example = g_strconcat(name, ": ", reason, NULL);
     }
     if (verdict != OUTCOME_HELD && example != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u cells, %s%s", deciding, cells,
                         deciding > 1 ? "such as " : "", example);
     else if (verdict == OUTCOME_HELD && expected_count(matrix) > 0)
-        report_labelled(subject->report, BLOCK_TEXT, "verdict", "every cell met its expectations");
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "every %scell met its expectations",
+                        deciding < cells ? "tested " : "");
 }
 
 /* One note for each reason why cells are untested or UNSURE. */
@@ -188,17 +120,17 @@ static void gaps_add(struct report *report, const struct fault_matrix *matrix)
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
     for (guint i = 0; i < matrix->sets * matrix->variants; i++) {
         guint set = i / matrix->variants, variant = i % matrix->variants, at = reasons->len;
-        const char *untested = field_text_or_null(matrix_cell(matrix, set, variant), "untested");
+        const char *untested = matrix_untested(matrix, set, variant);
         bool unsupported =
             field_member(field(matrix->result, "generated.unsupported"), matrix_variant(matrix, variant)) != NULL;
-        if (unsupported || (untested == NULL && cell_outcome(matrix, set, variant) != OUTCOME_UNTESTED))
+        if (unsupported || (untested == NULL && matrix_outcome(matrix, set, variant) != OUTCOME_UNTESTED))
             continue;
-        g_autofree char *reason = untested != NULL ? g_strdup(untested) : cell_reason(matrix, set, variant);
+        g_autofree char *reason = untested != NULL ? g_strdup(untested) : matrix_cell_reason(matrix, set, variant);
         if (!g_ptr_array_find_with_equal_func(reasons, reason, g_str_equal, &at)) {
             g_ptr_array_add(reasons, g_steal_pointer(&reason));
             g_ptr_array_add(names, g_ptr_array_new_with_free_func(g_free));
         }
-        g_ptr_array_add(names->pdata[at], cell_name(matrix, set, variant));
+        g_ptr_array_add(names->pdata[at], matrix_cell_name(matrix, set, variant));
     }
     for (guint i = 0; i < reasons->len; i++) {
         g_autofree char *list = list_words(names->pdata[i]), *text = g_strconcat(list, ": ", reasons->pdata[i], NULL);
@@ -207,56 +139,39 @@ static void gaps_add(struct report *report, const struct fault_matrix *matrix)
     }
 }
 
-/* No client notices a missing copy, so no cell shows it. Returns whether the cell got the note. */
-static bool divergence_note_add(struct report *report, struct json_object *point, const char *name)
-{
-    struct scorecard card = scorecard_read(point);
-    if (!(card.scores[SCORE_DIVERGENT].value.centre >= matrix_rows[MATRIX_DIVERGENT].minor))
-        return false;
-    g_autofree char *missing = score_words(&card, SCORE_DIVERGENT), *all = score_words(&card, SCORE_MESSAGES);
-    struct interval total = card.scores[SCORE_MESSAGES].value;
-    bool has_total = !isnan(total.centre) && !estimate_is_unknown(MEASURE_COUNT, total);
-    g_autofree char *amount = has_total ? g_strconcat(missing, " of ", all, NULL) : g_strdup(missing);
-    report_labelled(report, BLOCK_ANSWER, "note",
-                    "With %s, %s messages never reached one of the replicas, so they have fewer copies.", name, amount);
-    return true;
-}
-
 /* The first cell speaks for all others. A missing majority is news only if a single failure causes it. */
-static void design_notes_add(struct report *report, const struct fault_matrix *matrix)
+static void majority_cell_add(struct report *report, const struct fault_matrix *matrix)
 {
-    bool told_majority = false, told_divergence = false;
     for (guint i = 0; i < matrix->sets * matrix->variants; i++) {
         guint set = i / matrix->variants, variant = i % matrix->variants;
         struct json_object *point = matrix_point(matrix, set, variant);
         g_autofree char *name =
             g_strdup_printf("%s in '%s'", matrix_variant(matrix, variant), field_text(matrix_set(matrix, set), "name"));
-        if (!told_majority && field_number(point, "reasons.majority.voters") == 2)
-            told_majority = majority_note_add(report, point, name);
-        told_divergence = told_divergence || divergence_note_add(report, point, name);
+        if (field_number(point, "reasons.majority.voters") == 2 && majority_note_add(report, point, name))
+            return;
     }
 }
 
-/* The first cell that failed, or else the one with the most of the worst impact. */
+/* The order of the colours: a failed cell, then by loss, and then by downtime. 0: the cell shows no impact. */
+static double cell_rank(const struct fault_matrix *matrix, guint set, guint variant)
+{
+    double lost = matrix_estimate(matrix, set, variant, MATRIX_LOST).centre;
+    if (matrix_outcome(matrix, set, variant) == OUTCOME_FAILED)
+        return INFINITY;
+    return lost > 0 ? 1 + lost : fmax(1 - matrix_estimate(matrix, set, variant, MATRIX_AVAILABILITY).centre, 0);
+}
+
 static void worst_cell_add(const struct subject *subject, const struct fault_matrix *matrix)
 {
     g_autofree char *command = NULL;
     double worst = 0;
     for (guint i = 0; i < matrix->sets * matrix->variants; i++) {
         guint set = i / matrix->variants, variant = i % matrix->variants;
-        enum matrix_grade grade;
-        enum matrix_measure measure;
-        g_free(matrix_cell_words(matrix, set, variant, &grade, &measure));
-        double rank = cell_outcome(matrix, set, variant) == OUTCOME_FAILED ? INFINITY : 0;
-        if (rank == 0 && grade != GRADE_MINOR && grade != GRADE_UNSURE) {
-            double amount = field_number(matrix_value(matrix, set, variant, measure), "blamed");
-            rank = MATRIX_IMPACTS - measure + amount / (amount + 1);
-        }
-        if (rank <= worst)
+        if (cell_rank(matrix, set, variant) <= worst)
             continue;
-        worst = rank;
+        worst = cell_rank(matrix, set, variant);
         g_free(command);
-        command = cell_command(subject, matrix, set, variant);
+        command = matrix_cell_command(subject, matrix, set, variant);
     }
     if (command != NULL)
         command_line_add(subject->report, "explain", command);
@@ -271,14 +186,41 @@ static void failover_cell_add(const struct subject *subject, const struct fault_
         double detection_s = field_number(matrix_point(matrix, set, variant), "reasons.failover.detection");
         if (!(detection_s >= matrix_rows[MATRIX_STOP].minor))
             continue;
-        const char *seed = field_text(matrix_value(matrix, set, variant, MATRIX_STOP), "worst_seed");
-        g_autofree char *command = seed_command(subject, matrix, set, variant, seed);
+        g_autofree char *command = matrix_cell_command(subject, matrix, set, variant);
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "Timeouts decide how long a failover takes, including the clients' defaults. To see which "
-                        "one, run that cell alone.");
-        command_line_add(subject->report, "failover", command);
+                        "one, run that cell alone.")
+            ->detail = true;
+        command_line_add(subject->report, "failover", command)->detail = true;
         return;
     }
+}
+
+static bool is_footer_note(const struct page_block *block)
+{
+    return block->kind == BLOCK_ANSWER && block->label != NULL && !block->detail;
+}
+
+/* The legend and the further impacts take two lines. An undecided cell limits the verdict, so its note goes first. */
+void matrix_footer_fit(struct report *report)
+{
+    enum { NOTES_MAX = 2 };
+    struct page_block *last = NULL;
+    guint notes = 0;
+    for (int pass = 0; pass < 2; pass++)
+        for (guint i = 0; i < report->blocks->len; i++) {
+            struct page_block *block = report->blocks->pdata[i];
+            block->detail |= g_strcmp0(block->label, "design") == 0 || g_strcmp0(block->label, "faults") == 0;
+            if (!is_footer_note(block) || g_str_equal(block->label, "unsure") != (pass == 0))
+                continue;
+            block->detail = ++notes > NOTES_MAX;
+            last = block->detail ? last : block;
+        }
+    if (notes <= NOTES_MAX || report->verbose)
+        return;
+    g_autofree char *text = last->text;
+    last->text = g_strdup_printf("%s%s See --verbose for %u more note%s.", text, g_str_has_suffix(text, ".") ? "" : ".",
+                                 notes - NOTES_MAX, plural_ending(notes - NOTES_MAX));
 }
 
 static void files_note_add(const struct subject *subject)
@@ -330,10 +272,10 @@ void report_of_matrix(struct subject *subject)
     verdict_add(subject, &matrix);
     overloaded_entries_add(subject->report, points);
     matrix_summary_add(subject->report, &matrix);
-    report_conclude(subject->report);
+    subject->report->concluded = true; /* unlike report_conclude(), it keeps the sentence of every variant */
     grid_add(subject, &matrix);
     gaps_add(subject->report, &matrix);
-    design_notes_add(subject->report, &matrix);
+    majority_cell_add(subject->report, &matrix);
     entries_notes_add(subject, points);
     generated_notes_add(subject);
     g_ptr_array_add(variants, NULL);

@@ -8,7 +8,20 @@
 void report_of_matrix(struct subject *subject);
 /* States the choices of --replication and --faults, for any kind of result. */
 void generated_notes_add(const struct subject *subject);
-/* matrix_summary.c: at most three sentences, on loss, on stops, and on the other drawbacks. */
+/* After all notes are added: leaves those beyond the footer's four lines to --verbose. */
+void matrix_footer_fit(struct report *report);
+
+/* matrix_summary.c: a sentence on what each variant gains and costs. */
 void matrix_summary_add(struct report *report, const struct fault_matrix *matrix);
+
+/* ---- matrix_details.c. The caller frees the results. ---- */
+
+char *matrix_cell_name(const struct fault_matrix *matrix, guint set, guint variant); /* "quorum with no fault" */
+char *matrix_cell_reason(const struct fault_matrix *matrix, guint set, guint variant);
+/* The command that runs a cell's worst seed. */
+char *matrix_cell_command(const struct subject *subject, const struct fault_matrix *matrix, guint set, guint variant);
+/* What a cell opens in a page. */
+struct report *matrix_cell_details(const struct subject *subject, const struct fault_matrix *matrix, guint set,
+                                   guint variant);
 
 #endif

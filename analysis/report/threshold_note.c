@@ -71,7 +71,7 @@ void threshold_note_add(const struct subject *subject)
     if (min_length != NULL)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "Latency under %s counts as normal. 'measures.min-outage' sets this threshold.", min_length);
-    else if (subject->report->matrix == NULL && confirms_ran_late(entries)) /* a matrix shows only stops */
+    else if (subject->report->matrix == NULL && confirms_ran_late(entries)) /* every matrix has a slow network */
         slow_confirms_note_add(subject);
     if (deadlines_differ(entries))
         report_labelled(subject->report, BLOCK_ANSWER, "note",

@@ -98,7 +98,61 @@ static void estimate_write(GString *out, const char *title, struct json_object *
     }
 }
 
-/* A cell that must not be ranked has only the row `untested`. */
+/* A row whose value is a word, which goes into the column `statistic`. */
+static void word_write(GString *out, const char *start, const char *row, const char *word)
+{
+    g_string_append_printf(out, "%s%s,,", start, row);
+    text_write(out, word);
+    g_string_append(out, ",,,,,\n");
+}
+
+/* Each failed expectation has a row with the value that failed, and one with its limit. */
+static void verdict_write(GString *out, const char *start, const struct fault_matrix *matrix, guint set, guint variant)
+{
+    if (matrix_unsupported_by(matrix, variant) != NULL)
+        word_write(out, start, "unsupported_by", matrix_unsupported_by(matrix, variant));
+    if (matrix_has_verdict(matrix, set, variant))
+        word_write(out, start, "verdict", outcome_rows[matrix_outcome(matrix, set, variant)].shown);
+    struct json_object *failure;
+    for (guint i = 0; (failure = matrix_failure(matrix, set, variant, i)) != NULL; i++)
+        for (const char *const *key = (const char *const[]){"actual", "limit", NULL}; *key != NULL; key++) {
+            struct value_range range = field_range(g_str_equal(*key, "actual") ? field(failure, "bounds") : NULL);
+            g_autofree char *row = g_strconcat("failed:", field_text(failure, "measure"), NULL);
+            enum measure_unit unit = measure_unit_at(field_text(failure, "measure"));
+            text_write(g_string_append(out, start), row);
+            g_string_append_printf(out, "%s,%s,", unit == MEASURE_NUMBER ? "" : plain_unit_name(unit), *key);
+            number_write(out, range.censored == 0 ? field_number(failure, *key) : NAN);
+            g_string_append(out, ",,");
+            number_write(out, range.censored != 0 ? range.at_least : NAN);
+            number_write(out, range.censored != 0 ? range.at_most : NAN);
+            g_string_append_c(out, '\n');
+        }
+}
+
+static const char *matrix_unit_name(enum matrix_measure id)
+{
+    if (id == MATRIX_BYTES)
+        return "bytes";
+    return id == MATRIX_FSYNCS ? "fsyncs" : plain_unit_name(matrix_rows[id].unit);
+}
+
+static void measures_write(GString *out, const char *start, const struct fault_matrix *matrix, guint set, guint variant)
+{
+    for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++) {
+        struct json_object *value = matrix_value(matrix, set, variant, id);
+        struct interval estimate = matrix_estimate(matrix, set, variant, id);
+        double runs = value != NULL ? field_number(value, "estimate.count") : field_number(matrix->result, "runs");
+        if (isnan(estimate.centre))
+            continue;
+        g_string_append_printf(out, "%s%s,%s,", start, matrix_rows[id].key, matrix_unit_name(id));
+        interval_write(out, runs, interval_possible(matrix_rows[id].unit, estimate));
+        if (id == MATRIX_LOST)
+            g_string_append_printf(out, "%sruns_with_loss,runs,count,%.0f,%.0f,,,,\n", start, runs,
+                                   field_number(value, "hits"));
+    }
+}
+
+/* A cell that must not be ranked has the row `untested` in place of its measures. */
 static void cell_write(GString *out, const char *title, const struct fault_matrix *matrix, guint set, guint variant)
 {
     g_autofree char *name =
@@ -106,24 +160,11 @@ static void cell_write(GString *out, const char *title, const struct fault_matri
     g_autoptr(GString) start = g_string_new(NULL);
     text_write(start, title);
     text_write(start, name);
-    if (field(matrix_cell(matrix, set, variant), "untested") != NULL) {
+    if (matrix_untested(matrix, set, variant) != NULL)
         g_string_append_printf(out, "%suntested,,,,,,,,\n", start->str);
-        return;
-    }
-    for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++) {
-        struct json_object *value = matrix_value(matrix, set, variant, id);
-        const char *unit = id == MATRIX_BYTES    ? "bytes"
-                           : id == MATRIX_FSYNCS ? "fsyncs"
-                                                 : plain_unit_name(matrix_rows[id].unit);
-        double runs = field_number(value, "estimate.count");
-        if (value == NULL)
-            continue;
-        g_string_append_printf(out, "%s%s,%s,", start->str, matrix_rows[id].key, unit);
-        interval_write(out, runs, interval_possible(matrix_rows[id].unit, field_interval(value, "estimate")));
-        if (id == MATRIX_LOST)
-            g_string_append_printf(out, "%sruns_with_loss,runs,count,%.0f,%.0f,,,,\n", start->str, runs,
-                                   field_number(value, "hits"));
-    }
+    else
+        measures_write(out, start->str, matrix, set, variant);
+    verdict_write(out, start->str, matrix, set, variant);
 }
 
 bool page_csv(GString *out, const GPtrArray *reports)

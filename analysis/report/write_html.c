@@ -3,6 +3,7 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/report/page.h"
+#include "analysis/result/matrix.h"
 
 struct html {
     GString *out;
@@ -48,6 +49,16 @@ static void breakable(GString *out, const char *text, bool numbers)
     }
 }
 
+/* The numbers of a matrix's cell get a box each, so that they line up. */
+static void numbers_write(GString *out, const char *line)
+{
+    g_auto(GStrv) numbers = g_strsplit(line, MATRIX_JOINT, -1);
+    g_string_append(out, "<span class=\"numbers\">");
+    for (char **number = numbers; *number != NULL; number++)
+        element(out, number > numbers ? " <span>" : "<span>", *number, "</span>");
+    g_string_append(out, "</span>");
+}
+
 /* `number` is that of the table. */
 static void row_write(GString *out, const struct page_table *table, guint number, guint row)
 {
@@ -56,21 +67,29 @@ static void row_write(GString *out, const struct page_table *table, guint number
         g_auto(GStrv) lines = g_strsplit(table->cells->pdata[row * table->aligns->len + column], "\n", 2);
         gsize cell = row * table->aligns->len + column;
         bool opens = table->details != NULL && cell < table->details->len && table->details->pdata[cell] != NULL;
+        bool is_matrix = table->details != NULL;
         /* A screen reader would announce an empty head. */
-        bool heads = (row == 0 || row == table->second_head) && lines[0] != NULL;
-        g_string_append_printf(out, "<%s class=\"%c", heads ? "th scope=\"col\"" : "td",
+        bool heads = (row == 0 || row == table->second_head || (is_matrix && row == 1)) && lines[0] != NULL;
+        bool names_row = is_matrix && column == 0 && lines[0] != NULL && !heads;
+        const char *tag = heads || names_row ? "th" : "td";
+        g_string_append_printf(out, "<%s%s%s class=\"%c", tag, heads ? " scope=\"col\"" : "",
+                               names_row ? " scope=\"row\"" : "",
                                table->aligns->str[column] == 'd' ? 't' : table->aligns->str[column]);
         if (table->tones != NULL && cell < table->tones->len && table->tones->str[cell] != TONE_NONE)
             g_string_append_printf(out, " tone-%c", table->tones->str[cell]);
         g_string_append(out, "\">");
         if (opens)
-            g_string_append_printf(out, "<button popovertarget=\"t%u-%zu\">", number, (size_t)cell);
+            g_string_append_printf(out, "<button type=\"button\" aria-haspopup=\"dialog\" popovertarget=\"t%u-%zu\">",
+                                   number, (size_t)cell);
         for (guint i = 0; lines[i] != NULL; i++) {
             g_string_append(out, i > 0 ? " <small>" : "");
-            breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
+            if (is_matrix && i == 0 && row > 0 && column > 0 && strstr(lines[0], MATRIX_JOINT) != NULL)
+                numbers_write(out, lines[0]);
+            else
+                breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
             g_string_append(out, i > 0 ? "</small>" : "");
         }
-        g_string_append(out, heads ? "</th>" : opens ? "</button></td>" : "</td>");
+        g_string_append_printf(out, "%s</%s>", opens ? "</button>" : "", tag);
     }
     g_string_append(out, "</tr>\n");
 }
@@ -84,7 +103,7 @@ static void table_write(struct html *html, const struct page_block *block, bool 
     guint rows = page_table_rows(table);
     if (rows < 2)
         return;
-    guint number = ++html->tables;
+    guint number = ++html->tables, head_rows = block_is_matrix(block) ? 2 : 1;
     const char *caption = folded ? "summary" : "p";
     g_string_append_printf(out, "<%s class=\"table%s\"><%s class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
                            folded ? "details" : "div", rows <= ROWS_ON_ONE_SHEET ? " short" : "", caption, number,
@@ -97,7 +116,7 @@ static void table_write(struct html *html, const struct page_block *block, bool 
     for (guint row = 0; row < rows; row++) {
         if (row > 0 || table_has_head(table))
             row_write(out, table, number, row);
-        g_string_append(out, row == 0 ? "</thead><tbody>\n" : "");
+        g_string_append(out, row + 1 == head_rows ? "</thead><tbody>\n" : "");
     }
     g_string_append(out, folded ? "</tbody></table></div>\n" : "</tbody></table></div></div>\n");
     if (table->omitted > 0)
@@ -181,15 +200,22 @@ static bool is_grid(const struct page_block *block)
     return block != NULL && block->kind == BLOCK_TABLE && block->table.tones != NULL;
 }
 
-static void popover_write(GString *out, const struct report *details, guint table, guint cell)
+/* Without JavaScript it opens as a popover. The script makes it modal, and adds a Copy button. */
+static void dialog_write(GString *out, const struct report *details, guint table, guint cell)
 {
-    g_string_append_printf(out, "<div popover id=\"t%u-%u\">", table, cell);
-    element(out, "<p class=\"reason\">", details->title, "</p>\n");
+    g_string_append_printf(out,
+                           "<dialog class=\"cell\" popover id=\"t%u-%u\" aria-labelledby=\"t%u-%u-title\"><div>"
+                           "<div class=\"top\"><p class=\"reason\" id=\"t%u-%u-title\">",
+                           table, cell, table, cell, table, cell);
+    markup_append(out, details->title);
+    g_string_append_printf(
+        out, "</p><button type=\"button\" popovertarget=\"t%u-%u\" popovertargetaction=\"hide\">Close</button></div>\n",
+        table, cell);
     for (guint i = 0; i < details->blocks->len; i++) {
         const struct page_block *block = details->blocks->pdata[i];
         if (block->kind != BLOCK_TABLE) {
             bool code = block->kind == BLOCK_CODE;
-            element(out, code ? "<pre><code>" : "<p>", block->text, code ? "</code></pre>\n" : "</p>\n");
+            element(out, code ? "<pre tabindex=\"0\"><code>" : "<p>", block->text, code ? "</code></pre>\n" : "</p>\n");
             continue;
         }
         g_string_append(out, "<table>");
@@ -197,7 +223,16 @@ static void popover_write(GString *out, const struct report *details, guint tabl
             row_write(out, &block->table, 0, row);
         g_string_append(out, "</table>\n");
     }
-    g_string_append(out, "</div>\n");
+    g_string_append(out, "</div></dialog>\n");
+}
+
+static void colour_key_write(GString *out, const struct page_table *matrix)
+{
+    g_string_append(out, "<ul class=\"key\" aria-label=\"Colours\">");
+    for (int shade = 0; shade < SHADES; shade++)
+        if (strchr(matrix->tones->str, TONE_SHADES + shade) != NULL)
+            g_string_append_printf(out, "<li class=\"tone-%d\">%s</li>", shade, matrix_shade_words[shade]);
+    g_string_append(out, "</ul>");
 }
 
 /* A matrix follows the sentences of the conclusion, and its notes follow it. Returns false if there is none. */
@@ -219,12 +254,13 @@ static bool matrix_write(struct html *html, const struct report *report)
     g_string_append(out, "</ul></section>\n<div class=\"matrix\">");
     const struct page_block *matrix = report->blocks->pdata[index];
     table_write(html, matrix, false);
+    colour_key_write(out, &matrix->table);
     sentence(out, "</div>\n<p class=\"note\">", report->blocks->pdata[index + 1],
-             " Select a cell for its details.</p>\n");
+             " <span class=\"on-screen\">Select a cell for its details.</span></p>\n");
     g_string_append_printf(out, "<ul class=\"note\">\n%s</ul>\n", notes->str);
     for (guint cell = 0; cell < matrix->table.details->len; cell++)
         if (matrix->table.details->pdata[cell] != NULL)
-            popover_write(out, matrix->table.details->pdata[cell], html->tables, cell);
+            dialog_write(out, matrix->table.details->pdata[cell], html->tables, cell);
     return true;
 }
 

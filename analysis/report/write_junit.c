@@ -1,5 +1,6 @@
 /* Renders reports (page.h) as JUnit XML for `crashq report`, with a test suite for each result. A result that decided
  * nothing is an error, so CI is not green after a run that was interrupted or tested nothing (vacuous). */
+#include "analysis/report/matrix_text.h"
 #include "analysis/report/page.h"
 
 static void attribute(GString *out, const char *name, const char *text)
@@ -43,6 +44,13 @@ static void case_write(GString *out, const struct report *report, const struct j
     g_string_append_printf(out, "</%s></testcase>\n", tag);
 }
 
+static void matrix_write(GString *out, const struct page_table *table)
+{
+    g_autoptr(GString) text = g_string_new("\n\n");
+    matrix_text_write(text, table, (struct matrix_screen){0});
+    markup_append(out, text->str);
+}
+
 static void conclusion_write(GString *out, const struct report *report)
 {
     g_auto(GStrv) statements = report_conclusion(report);
@@ -51,6 +59,8 @@ static void conclusion_write(GString *out, const struct report *report)
     markup_append(out, conclusion);
     for (guint i = 0; i < report->blocks->len; i++) {
         const struct page_block *block = report->blocks->pdata[i];
+        if (block_is_matrix(block))
+            matrix_write(out, &block->table);
         if (block->kind == BLOCK_CODE && g_str_has_prefix(block->text, "crashq "))
             markup_append(g_string_append_c(out, '\n'), block->text);
     }

@@ -44,7 +44,7 @@ static void row_write(GString *out, const struct page_table *table, guint row)
 static void table_write(GString *out, const struct page_block *block)
 {
     const struct page_table *table = &block->table;
-    guint rows = page_table_rows(table), shown = MIN(rows, ROWS_MAX + 1);
+    guint rows = page_table_rows(table), shown = block_is_matrix(block) ? rows : MIN(rows, ROWS_MAX + 1);
     if (rows < 2)
         return;
     if (*block->text != '\0')

@@ -13,27 +13,17 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "analysis/report/matrix_text.h"
 #include "analysis/report/page.h"
 #include "sim/scenario/text_file.h"
 
 enum { TABLE_WIDTH = 100, VERBOSE_TABLE_WIDTH = 150, WRAPPED_WIDTH_MIN = 24, LABEL_WIDTH = 8, GAP = 2 };
-enum { MATRIX_WIDTH = 120 };
 enum { COLUMNS_TOGETHER = 5, TOGETHER_WIDTH_MIN = 88 }; /* a scorecard of four variants stays one table */
 
 struct screen {
     gsize columns; /* 0: it is no terminal */
     bool colours;
 };
-
-static gsize text_width(const char *text)
-{
-    gsize width = 0;
-    for (const char *at = text; *at != '\0'; at = g_utf8_next_char(at)) {
-        gunichar letter = g_utf8_get_char(at);
-        width += g_unichar_iszerowidth(letter) ? 0 : g_unichar_iswide(letter) ? 2 : 1;
-    }
-    return width;
-}
 
 static void spaces_write(GString *out, gsize count)
 {
@@ -84,6 +74,13 @@ static void line_write(GString *out, const char *text, gsize indent, struct scre
 {
     g_autofree char *shown = text_escaped(text, "");
     wrapped_write(out, shown, indent, screen);
+}
+
+static void lines_write(GString *out, const char *text, struct screen screen)
+{
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    for (char **line = lines; *line != NULL; line++)
+        line_write(out, *line, 0, screen);
 }
 
 static void code_write(GString *out, const char *text)
@@ -255,61 +252,6 @@ static guint intervals_fold(GArray *list, guint rows)
     return count;
 }
 
-/* The lines of a matrix's cell. They break after commas, and inside a part only if it is too long. */
-static GStrv cell_wrapped(const char *cell, gsize width)
-{
-    g_autofree char *shown = text_escaped(cell, "\n");
-    g_autoptr(GString) text = g_string_new(NULL);
-    gsize column = 0;
-    for (const char *at = shown; *at != '\0'; at += *at != '\0') {
-        g_autofree char *part = g_strndup(at, strcspn(at, ",\n")), *word = g_strndup(at, strcspn(at, " \n"));
-        bool begins_part = text->len > 0 && text->str[text->len - 1] == ',';
-        if (at > shown) {
-            bool breaks = at[-1] == '\n' || column + 1 + text_width(begins_part ? part : word) > width;
-            g_string_append_c(g_string_truncate(text, text->len - (breaks && begins_part)), breaks ? '\n' : ' ');
-            column = breaks ? 0 : column + 1;
-        }
-        g_string_append(text, word);
-        column += text_width(word);
-        at += strlen(word);
-    }
-    return g_strsplit(text->str, "\n", -1);
-}
-
-/* A row takes as many lines as its longest cell. Only its first line is not indented in the first column. */
-static void matrix_write(GString *out, const struct page_table *table, gsize room)
-{
-    enum { CELL_WIDTH_MIN = 14, NAME_WIDTH = 25 };
-    guint count = (guint)table->aligns->len, height = 0;
-    g_assert(count > 1);
-    gsize width =
-        MAX((MAX(room, NAME_WIDTH + GAP) - NAME_WIDTH - GAP) / (count - 1), CELL_WIDTH_MIN + GAP + 1) - GAP - 1;
-    g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free); /* line by line, with NULL for blanks */
-    for (guint i = 0, top = 0; i < table->cells->len; i++) {
-        if (i % count == 0)
-            top = height + (i > 0 && i / count == table->second_head);
-        g_auto(GStrv) own = cell_wrapped(table->cells->pdata[i], i % count > 0 ? width : NAME_WIDTH);
-        height = MAX(height, top + g_strv_length(own));
-        g_ptr_array_set_size(lines, (gint)(height * count));
-        for (guint at = 0; own[at] != NULL; at++)
-            lines->pdata[(top + at) * count + i % count] =
-                g_strconcat(at > 0 && i % count == 0 ? "  " : "", own[at], NULL);
-    }
-    g_autoptr(GArray) columns = g_array_new(FALSE, FALSE, sizeof(struct column));
-    g_array_set_clear_func(columns, column_clear);
-    for (guint i = 0; i < count; i++) {
-        struct column column = {
-            .align = i > 0 ? 'n' : 'k', .cells = g_new0(char *, height + 1), .gap = i > 0 ? GAP : 0};
-        for (guint line = 0; line < height; line++) {
-            const char *text = lines->pdata[line * count + i];
-            column.cells[line] = g_strdup(text != NULL ? text : "");
-            column.width = MAX(column.width, text_width(column.cells[line]));
-        }
-        g_array_append_val(columns, column);
-    }
-    columns_write(out, (const void *)columns->data, count, height, room);
-}
-
 /* The cells without the minor rows, unless that would save no line. The array borrows them. */
 static GPtrArray *major_cells(const struct page_table *table, bool verbose)
 {
@@ -345,7 +287,7 @@ static void table_write(GString *out, const struct page_block *block, bool verbo
         gaps_narrow(list, room);
     }
     if (block_is_matrix(block))
-        matrix_write(out, table, screen.columns > 0 ? screen.columns : MATRIX_WIDTH);
+        matrix_text_write(out, table, (struct matrix_screen){screen.columns, screen.colours, verbose});
     else if (table->folds && list->len == 2)
         folded_write(out, columns, rows, room);
     else if (list->len > 0 && columns[list->len - 1].align != 'n')
@@ -440,7 +382,9 @@ static void report_write(GString *out, const struct report *report, struct scree
             paragraph_begin(out);
         begins = false;
         bool is_legend = block->kind == BLOCK_NOTE && i > 0 && block_is_matrix(shown->pdata[i - 1]);
-        if (block->kind == BLOCK_ANSWER || block->kind == BLOCK_TEXT || is_legend)
+        if (is_legend)
+            lines_write(out, block->text, screen);
+        else if (block->kind == BLOCK_ANSWER || block->kind == BLOCK_TEXT)
             line_write(out, block->text, 0, screen);
         else if (block->kind == BLOCK_CODE)
             code_write(out, block->text);

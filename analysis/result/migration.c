@@ -148,6 +148,25 @@ static void names_migrate(struct json_object *result, const char *directory)
     g_clear_pointer(&scenario, tree_free);
 }
 
+/* A cell of release 0.9.0 has a worst seed only for each measure. */
+static void matrix_migrate(struct json_object *result)
+{
+    struct json_object *set, *cell;
+    for (guint row = 0; (set = field_item(result, "matrix.fault_sets", row)) != NULL; row++)
+        for (guint i = 0; (cell = field_item(set, "cells", i)) != NULL; i++) {
+            guint64 index;
+            if (field(cell, "worst_run") != NULL || !field_whole(cell, "point", 0, G_MAXINT, &index))
+                continue;
+            struct json_object *point = field_item(result, "points", (guint)index);
+            struct json_object *worst = member_put(cell, "worst_run", json_object_new_object());
+            bool by_stop = !(field_number(cell, "lost.hits") > 0) && field(cell, "delivery_stop") != NULL;
+            if (result_outcome(point) == OUTCOME_FAILED)
+                member_copy(worst, "seed", point, "seed");
+            else
+                member_copy(worst, "seed", cell, by_stop ? "delivery_stop.worst_seed" : "lost.worst_seed");
+        }
+}
+
 void result_migrate(struct json_object *result, const char *directory)
 {
     if (!field_is(result, "crashq", CRASHQ_VERSION))
@@ -155,6 +174,7 @@ void result_migrate(struct json_object *result, const char *directory)
     if (kind_migrate(result))
         fields_migrate(result);
     risk_migrate(field(result, "at_risk"));
+    matrix_migrate(result);
     if (is_run(result))
         summary_migrate(result, directory);
     if (stored_json_format(result) <= FORMAT_NARROW)

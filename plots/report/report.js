@@ -998,6 +998,53 @@ for (const box of document.querySelectorAll(".film")) {
   if (poster) posterFill(poster, replay, playFrom);
 }
 
+// ---- the table of failures ----
+
+/** @param {Element} code */
+function copyButton(code) {
+  const button = html("button", { type: "button", "aria-live": "polite" }, "Copy the command");
+  button.addEventListener("click", async () => {
+    const copied = await navigator.clipboard?.writeText(code.textContent ?? "").then(() => true, () => false); // plain HTTP has no clipboard
+    if (!copied) getSelection()?.selectAllChildren(code);
+    button.textContent = copied ? "Copied" : "Selected: now copy it";
+  });
+  return button;
+}
+
+/** A popover lets the focus move behind it, so a cell opens as a modal dialog. @param {HTMLDialogElement} dialog */
+function cellDialogBegin(dialog) {
+  dialog.removeAttribute("popover");
+  for (const button of document.querySelectorAll(`[popovertarget="${dialog.id}"]`)) {
+    button.removeAttribute("popovertarget");
+    button.addEventListener("click", () => dialog.open ? dialog.close() : dialog.showModal());
+  }
+  dialog.addEventListener("click", ({ target }) => target === dialog && dialog.close()); // a click outside it
+  const code = dialog.querySelector("pre");
+  code?.after(copyButton(code));
+}
+
+/** Names the variants that a narrow screen hides. @param {Element} scroll */
+function hiddenColumnsBegin(scroll) {
+  const sign = html("p", { class: "more" });
+  const [names, ...heads] = scroll.querySelectorAll("thead tr:first-child th");
+  const listed = (/** @type {(box: DOMRect) => boolean} */ isHidden) =>
+    heads.filter((head) => isHidden(head.getBoundingClientRect())).map((head) => head.firstChild?.textContent).join(", ");
+  const fill = () => {
+    const before = listed(({ left }) => left < names.getBoundingClientRect().right - 8);
+    const after = listed(({ right }) => right > scroll.getBoundingClientRect().right + 8);
+    sign.textContent = `Scroll for ${[before && `← ${before}`, after && `${after} →`].filter(Boolean).join(" or ")}`;
+    sign.hidden = scroll.scrollWidth <= scroll.clientWidth || !(before || after);
+  };
+  scroll.before(sign);
+  scroll.addEventListener("scroll", fill);
+  new ResizeObserver(fill).observe(scroll);
+}
+
+for (const dialog of document.querySelectorAll("dialog")) {
+  if (dialog.matches(".cell")) cellDialogBegin(dialog);
+}
+document.querySelectorAll(".matrix .scroll").forEach(hiddenColumnsBegin);
+
 // Paper cannot unfold a section. A study prints its overview, and only the sections that the reader has opened.
 addEventListener("beforeprint", () => {
   const folded = [...document.querySelectorAll("details")]

@@ -78,6 +78,8 @@ int experiments_status(const GPtrArray *experiments);
 /* Runs the sweep, tells its result, and writes it. Returns the exit status. */
 int sweep_run(struct sweep *sweep, const char *directory);
 char *sweep_json(const struct sweep *sweep, int status); /* free it with g_free() */
+/* The seed that shows why a point did not hold. */
+guint64 point_telling_seed(const struct experiment *experiment);
 
 /* ---- matrix_json.c: a sweep over named fault sets, which reports show as one table ---- */
 

@@ -5,20 +5,31 @@
 #include "sim/scenario/keys.h"
 #include "sim/scenario/path_patterns.h"
 
-/* Why a point did not hold, and the seed that shows it. */
-static char *reason_text(const struct experiment *experiment, const char *vacuous, guint64 *ret_seed)
+static const struct expectation_result *first_failure(const struct experiment *experiment)
 {
-    const struct run_result *telling = experiment_telling_run(experiment);
-    *ret_seed = telling->seed;
     for (guint i = 0; i < experiment->expectations->len; i++) {
         const struct expectation_result *result =
             &g_array_index(experiment->expectations, struct expectation_result, i);
-        if (result->verdict != OUTCOME_FAILED)
-            continue;
-        if (result->expectation->over == EXPECT_EVERY_RUN)
-            *ret_seed = result->seed;
-        return g_strdup_printf("FAILED %s, got %s", result->expectation->text, result->actual);
+        if (result->verdict == OUTCOME_FAILED)
+            return result;
     }
+    return NULL;
+}
+
+guint64 point_telling_seed(const struct experiment *experiment)
+{
+    const struct expectation_result *failure = first_failure(experiment);
+    bool has_own_seed = failure != NULL && failure->expectation->over == EXPECT_EVERY_RUN;
+    return has_own_seed ? failure->seed : experiment_telling_run(experiment)->seed;
+}
+
+/* Why a point did not hold. */
+static char *reason_text(const struct experiment *experiment, const char *vacuous)
+{
+    const struct run_result *telling = experiment_telling_run(experiment);
+    const struct expectation_result *failure = first_failure(experiment);
+    if (failure != NULL)
+        return g_strdup_printf("FAILED %s, got %s", failure->expectation->text, failure->actual);
     if (properties_any(run_violated(experiment, telling)))
         return g_strdup_printf("VIOLATED promised property %s", run_broken_property(experiment, telling));
     return g_strdup_printf("VACUOUS %s", vacuous);
@@ -81,8 +92,8 @@ static void json_point(struct json *json, const struct sweep *sweep, guint index
     json_string(json, "vacuous", vacuous);
     if (point->resets)
         json_bool(json, "resets_keys", true);
-    guint64 seed = 0;
-    g_autofree char *reason = status != EXIT_HELD ? reason_text(experiment, vacuous, &seed) : NULL;
+    guint64 seed = status != EXIT_HELD ? point_telling_seed(experiment) : 0;
+    g_autofree char *reason = status != EXIT_HELD ? reason_text(experiment, vacuous) : NULL;
     g_autofree char *failure =
         status == EXIT_VIOLATED ? g_strdup_printf("%s (seed %" G_GUINT64_FORMAT ")", reason, seed) : NULL;
     json_string(json, "failure", failure);
