@@ -28,17 +28,22 @@ do for [n = 1:parts] {
 }
 stretch = room(2) / larger(ends[parts + 1], 1)
 
-# A list that is too long for one line breaks after its first item.
-listed(text, space) = wide(text) <= space || strstrt(text, ", ") == 0 ? wrapped(text, space) : \
-    wrapped(text[1:strstrt(text, ", ") - 1], space)."\n".listed(text[strstrt(text, ", ") + 2:*], space)
+# A list that is too long for one line breaks after its first item, and a failed expectation after its verdict.
+item(text, space) = wide(text) > space && text[1:5] eq "FAIL " ? "FAIL\n".wrapped(text[6:*], space) : wrapped(text, space)
+listed(text, space) = wide(text) <= space || strstrt(text, ", ") == 0 ? item(text, space) : \
+    item(text[1:strstrt(text, ", ") - 1], space)."\n".listed(text[strstrt(text, ", ") + 2:*], space)
 lead_height(i) = 1.25 * em + (has_parts(i) ? 0 : extra(lead[i], room(i)))
 text_height(i) = lead_height(i) + (remark[i] eq "" ? 0 : small * (1.25 * em + leading * breaks(listed(remark[i], room(i) / small))))
 padding(i) = shades[i:i] eq "h" && i > across ? 1.1 * em : shade(i) > 0 ? 0.7 * em : 0.3 * em
-array tops[rows + 1]
+array tops[rows + 1]; array cell_height[rows]
 tops[1] = 0
 do for [r = 1:rows] {
-    tallest = 0
-    do for [i = (r - 1) * across + 1:r * across] { tallest = larger(tallest, text_height(i) + padding(i)) }
+    tallest = 0; cell_height[r] = 0
+    do for [i = (r - 1) * across + 1:r * across] {
+        own = text_height(i)
+        tallest = larger(tallest, own + padding(i))
+        if (shade(i) > 0) { cell_height[r] = larger(cell_height[r], own) }
+    }
     tops[r + 1] = tops[r] + tallest
 }
 
@@ -61,7 +66,7 @@ do for [i = 1:lead_count] {
     if (s > 0) { x0 = edge(c); x1 = edge(c + 1); y0 = tops[r]; y1 = tops[r + 1]; eval box }
     ink = is_dark(s) ? "white" : "black"
     start = edge(c) + 0.4 * em
-    line = (tops[r] + tops[r + 1] - text_height(i)) / 2 + 0.62 * em
+    line = (tops[r] + tops[r + 1] - (s > 0 ? cell_height[r] : text_height(i))) / 2 + 0.62 * em
     if (has_parts(i)) {
         do for [n = 1:parts] {
             set label part(lead[i], n) at screen (start + stretch * ends[n + 1]) / width, screen from_top(line) right front tc rgb ink \

@@ -236,6 +236,9 @@ static void sheet_write(const struct sheet *sheet)
         measures_note(sheet);
     else
         figure_note(drawing, "%s%s%s", legend, *further != '\0' ? " " : "", further);
+    if (drawing->bounded)
+        figure_note(drawing, "≥ and ≤ mark bounds: " BOUND_CAUSES ".");
+    drawing->bounded = drawing->bare = false; /* their usual notes are about arrows and error bars */
     figure_method(drawing, "Darker cells are worse.");
 }
 

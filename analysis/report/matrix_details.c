@@ -127,6 +127,14 @@ static void further_lines_add(struct page_table *table, const struct fault_matri
             line_add(table, score_rows[scores[i]].name, score_cell(&card, scores[i]), NULL);
 }
 
+static void window_add(struct report *details, struct json_object *window)
+{
+    g_autofree char *from = value_words(MEASURE_SECONDS, field_number(window, "from"));
+    g_autofree char *until = value_words(MEASURE_SECONDS, field_number(window, "until"));
+    if (window != NULL)
+        report_add(details, BLOCK_TEXT, "Measured from %s to %s.", from, until);
+}
+
 struct report *matrix_cell_details(const struct subject *subject, const struct fault_matrix *matrix, guint set,
                                    guint variant)
 {
@@ -144,6 +152,7 @@ struct report *matrix_cell_details(const struct subject *subject, const struct f
     column_add(table, 'n', seed);
     shown_lines_add(table, matrix, set, variant);
     further_lines_add(table, matrix, set, variant);
+    window_add(details, field(matrix_set(matrix, set), "window"));
     if (subject->tree != NULL)
         command_block_add(details, subject, matrix, set, variant);
     return details;

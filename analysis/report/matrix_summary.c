@@ -27,13 +27,24 @@ static bool is_behind(const struct fault_matrix *matrix, guint set, guint varian
     return field_count(matrix_value(matrix, set, variant, measure), "worse_than") > 0;
 }
 
-/* Whether it is better than some variant, and worse than none. */
+static double impact_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
+{
+    double value = matrix_estimate(matrix, set, variant, measure).centre;
+    return measure == MATRIX_AVAILABILITY ? 1 - value : value;
+}
+
+/* Whether it is significantly better than some variant, and has the best mean or nearly so. */
 static bool is_ahead(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
 {
-    for (guint other = 0; other < matrix->variants; other++)
-        if (is_worse(matrix, set, other, variant, measure))
-            return !is_behind(matrix, set, variant, measure);
-    return false;
+    const double near = 1.05;
+    bool beats_one = false;
+    for (guint other = 0; other < matrix->variants; other++) {
+        if (impact_of(matrix, set, variant, measure) >
+            near * impact_of(matrix, set, other, measure) + matrix_rows[measure].minor)
+            return false;
+        beats_one |= is_worse(matrix, set, other, variant, measure);
+    }
+    return beats_one;
 }
 
 static bool loses(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
@@ -68,8 +79,23 @@ struct balance {
     const struct fault_matrix *matrix;
     guint variant;
     GPtrArray *gains, *costs; /* clauses */
-    bool has_loss;
 };
+
+/* With expectations, the first question is whether a variant meets them. */
+static void verdicts_weigh(struct balance *balance)
+{
+    guint passed = 0, failed = 0, judged = 0;
+    for (guint set = 0; set < balance->matrix->sets; set++) {
+        enum matrix_shade shade = matrix_cell_shade(balance->matrix, set, balance->variant);
+        judged += matrix_has_verdict(balance->matrix, set, balance->variant);
+        passed += shade == SHADE_PASS;
+        failed += shade == SHADE_FAIL;
+    }
+    if (failed > 0)
+        g_ptr_array_add(balance->costs, g_strdup_printf("failed %u cell%s", failed, plural_ending(failed)));
+    else if (passed > 0 && passed == judged)
+        g_ptr_array_add(balance->gains, g_strdup("met every expectation"));
+}
 
 static void loss_weigh(struct balance *balance)
 {
@@ -80,7 +106,6 @@ static void loss_weigh(struct balance *balance)
     for (guint set = 0; set < matrix->sets; set++)
         tested += is_tested_failure(matrix, set, balance->variant);
     g_autofree char *most = rounded_words(MEASURE_COUNT, lost.worst);
-    balance->has_loss = when_calm || lost.count > 0;
     if (when_calm)
         g_ptr_array_add(balance->costs, g_strdup("lost messages even without a fault"));
     else if (lost.count > 0)
@@ -115,7 +140,7 @@ static void availability_weigh(struct balance *balance)
     if (ahead > 0)
         g_ptr_array_add(balance->gains,
                         g_strdup_printf("had the best availability in %u failure%s", ahead, plural_ending(ahead)));
-    if (drawback_weigh(balance, MATRIX_AVAILABILITY, "was less available", "down to") ||
+    if (drawback_weigh(balance, MATRIX_AVAILABILITY, "was less available", "down to") || ahead > 0 ||
         drawback_weigh(balance, MATRIX_STOP, "stopped longer", "up to"))
         return;
     drawback_weigh(balance, MATRIX_SLOWEST, "had slower jobs", "up to");
@@ -135,28 +160,22 @@ static void costs_weigh(struct balance *balance)
 }
 
 /* "lost nothing, but confirmed more slowly". The text is empty if nothing is known about the variant. */
-static char *balance_words(const struct fault_matrix *matrix, guint variant, bool *ret_has_loss)
+static char *balance_words(const struct fault_matrix *matrix, guint variant)
 {
     enum { COSTS_MAX = 3 };
     g_autoptr(GPtrArray) gains = g_ptr_array_new_with_free_func(g_free), costs = g_ptr_array_new_with_free_func(g_free);
     struct balance balance = {.matrix = matrix, .variant = variant, .gains = gains, .costs = costs};
+    verdicts_weigh(&balance);
     loss_weigh(&balance);
     availability_weigh(&balance);
     drawback_weigh(&balance, MATRIX_DUPLICATED, "had more duplicates", "up to");
     costs_weigh(&balance);
     g_ptr_array_set_size(costs, (gint)MIN(costs->len, COSTS_MAX));
     g_autofree char *good = names_words(gains, G_MAXUINT), *bad = names_words(costs, G_MAXUINT);
-    *ret_has_loss = balance.has_loss;
     return g_strconcat(good, gains->len > 0 && costs->len > 0 ? ", but " : "", bad, NULL);
 }
 
 /* ---- differences that the runs cannot decide ---- */
-
-static double impact_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
-{
-    double value = matrix_estimate(matrix, set, variant, measure).centre;
-    return measure == MATRIX_AVAILABILITY ? 1 - value : value;
-}
 
 /* Whether a variant looks worse than another in this row, although no test shows that it is worse than any. */
 static bool row_is_undecided(const struct fault_matrix *matrix, guint set, enum matrix_measure measure)
@@ -199,25 +218,38 @@ static void undecided_add(struct report *report, const struct fault_matrix *matr
         report_add(report, BLOCK_ANSWER, "The runs are too few to rank %s: raise --runs.", list);
 }
 
+static guint rows_with_loss(const struct fault_matrix *matrix, guint variant)
+{
+    return tally_of(matrix, variant, MATRIX_LOST, loses).count + loses(matrix, matrix->calm, variant, MATRIX_LOST);
+}
+
+static gint most_losses_first(gconstpointer a, gconstpointer b, gpointer matrix)
+{
+    return (gint)rows_with_loss(matrix, *(const guint *)b) - (gint)rows_with_loss(matrix, *(const guint *)a);
+}
+
 /* Variants with the same gains and costs share a sentence. */
 void matrix_summary_add(struct report *report, const struct fault_matrix *matrix)
 {
     g_autoptr(GPtrArray) balances = g_ptr_array_new_with_free_func(g_free);
-    g_autofree bool *has_loss = g_new0(bool, matrix->variants + 1);
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        g_ptr_array_add(balances, balance_words(matrix, variant, &has_loss[variant]));
-    for (guint variant = 0, first; variant < matrix->variants; variant++) {
-        const char *own = balances->pdata[variant];
-        g_ptr_array_find_with_equal_func(balances, own, g_str_equal, &first);
-        if (*own == '\0' || first < variant)
-            continue;
+    g_autoptr(GArray) order = g_array_new(FALSE, FALSE, sizeof(guint));
+    for (guint variant = 0; variant < matrix->variants; variant++) {
+        char *own = balance_words(matrix, variant);
+        if (*own != '\0' && !g_ptr_array_find_with_equal_func(balances, own, g_str_equal, NULL))
+            g_array_append_val(order, variant);
+        g_ptr_array_add(balances, own);
+    }
+    g_array_sort_with_data(order, most_losses_first, (gpointer)matrix);
+    for (guint i = 0; i < order->len; i++) {
+        guint variant = g_array_index(order, guint, i);
         g_autoptr(GPtrArray) names = g_ptr_array_new();
         for (guint other = variant; other < matrix->variants; other++)
-            if (g_str_equal(balances->pdata[other], own))
+            if (g_str_equal(balances->pdata[other], balances->pdata[variant]))
                 g_ptr_array_add(names, (gpointer)matrix_variant(matrix, other));
         g_autofree char *list = names_words(names, G_MAXUINT);
         *list = g_ascii_toupper(*list);
-        report_harm(report, has_loss[variant] ? SEVERITY_LOST : SEVERITY_NONE, "%s %s.", list, own);
+        report_harm(report, rows_with_loss(matrix, variant) > 0 ? SEVERITY_LOST : SEVERITY_NONE, "%s %s.", list,
+                    (const char *)balances->pdata[variant]);
     }
     undecided_add(report, matrix);
 }

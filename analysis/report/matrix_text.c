@@ -79,7 +79,7 @@ static struct group group_of(const struct layout *layout, guint column)
 
 static void wrapped_add(GPtrArray *lines, const char *text, gsize width)
 {
-    g_auto(GStrv) words = g_strsplit(text, " ", -1);
+    g_auto(GStrv) words = g_regex_split_simple("(?<![<>]) (?![<>])", text, 0, 0); /* "43s > 15s" stays whole */
     g_autoptr(GString) line = g_string_new(NULL);
     for (char **word = words; *word != NULL; word++) {
         if (line->len > 0 && text_width(line->str) + 1 + text_width(*word) > width) {

@@ -202,11 +202,13 @@ static void sides_add(const struct subject *subject)
     struct report *report = subject->report;
     g_autofree char *deadline = setting_words(subject, "deadline", MEASURE_SECONDS);
     g_autofree char *title = g_strconcat("Confirms and first deliveries within ", deadline, NULL);
-    group_fill(means_table(subject, title, "k:of|n:requests|n:time|n:worst 1 s|n:longest failed|n:longest gap"),
-               subject->result, "availability", "publish delivery", "requests time windowed.1s max_outage max_gap");
+    group_fill(
+        means_table(subject, title, "k:of|n:requests|n:time|n:worst 1 s|n:failed windows in a row|n:longest gap"),
+        subject->result, "availability", "publish delivery", "requests time windowed.1s max_outage max_gap");
     report_add(report, BLOCK_NOTE,
                "The share of the messages that were confirmed, or delivered, within the deadline; the share of the "
-               "windows that did not fail; and the share of the messages in the worst second. A gap is the time "
+               "windows that did not fail; and the share of the messages in the worst second. A window fails only "
+               "after the deadline, so a series of them is shorter than its outage. A gap is the time "
                "between two confirms, or two first deliveries, of one queue.");
     static const char columns[] = "k:until|n:mean|n:p50|n:p90|n:p99|n:p999|n:max",
                       members[] = "mean p50 p90 p99 p999 max";

@@ -173,8 +173,8 @@ char *matrix_legend(const struct fault_matrix *matrix)
             of_one_run |= field(matrix_failure(matrix, set, variant, 0), "seed") != NULL;
     }
     return g_strdup_printf(
-        "Means of %.0f run%s%s. avail: the worse of publishing and delivery. slowest: job, end to end.%s", runs,
-        plural_ending(runs), of_one_run && runs > 1 ? " (FAIL: of one)" : "", stalls ? " *With a backlog." : "");
+        "Means of %.0f run%s%s. avail: the worse of publishing and delivery. slowest: the slowest job.%s", runs,
+        plural_ending(runs), of_one_run && runs > 1 ? " (FAIL: one)" : "", stalls ? " *With a backlog." : "");
 }
 
 static double amount_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)

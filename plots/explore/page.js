@@ -4,7 +4,7 @@ import { html } from "../report/report.js";
 import { addressOpen } from "./address.js";
 import { questionsBegin } from "./questions.js";
 import { STANDALONE, ask } from "./server.js";
-import { OPENED, QUESTION, SHARED, change, element, notify, on, open, session, store, travel, work, workReplace } from "./session.js";
+import { OPENED, QUESTION, SHARED, change, element, notify, on, open, session, travel, work, workReplace } from "./session.js";
 import { settingsBegin } from "./settings.js";
 import { button, refill, stageBegin, stageShow, transport } from "./stage.js";
 import { compare, figureShow, studiesBegin } from "./studies.js";
@@ -26,14 +26,9 @@ function tabsFill() {
 }
 
 /** @param {import("./server.js").Lesson} lesson */
-async function lessonStrike({ name, text }) {
-  const own = work();
-  const untouched = own.text === text;
+async function lessonStrike({ name }) {
   session.seeksHarm = true;
-  if (!await change({ edits: [{ action: "lesson", name }] })) return;
-  if (untouched) own.described = own.text;
-  store();
-  guideFill();
+  await change({ edits: [{ action: "lesson", name }] });
 }
 
 function watch() {
@@ -55,27 +50,39 @@ function proseViews(text) {
   return text.trim().replace(/(\d) (?=[mµn]?s\b)/g, "$1\u00a0").split(/`([^`]+)`/).map((part, index) => index % 2 ? html("code", {}, part) : part);
 }
 
-/** A lesson withholds its description until there is a fault, also in a shared link. */
+/** @param {import("./server.js").Lesson | undefined} lesson */
+function invitationText(lesson) {
+  const invitation = "click any node, link or client to inject a fault at the current playback time.";
+  if (!session.scenario) return "This scenario cannot be run. The reason is shown above its text.";
+  if (session.scenario.sides.every(({ faults }) => faults.length === 0)) {
+    return `There are no faults yet. ${lesson ? `Press the button, or ${invitation}` : `Now ${invitation}`}`;
+  }
+  return lesson ? "These are the results of your own faults. For the lesson's fault and its answer, press the button."
+    : "Drag a fault on the timeline, inject another, or change a setting below. Click a message to trace it.";
+}
+
+/** The answer of a lesson is about its own fault, so it is withheld for any other, also in a shared link. */
 function guideFill() {
   const { text, description, described } = work();
-  const lesson = session.opened.lessons.find((each) => each.name === session.lesson || each.text === text);
-  const hasFaults = session.scenario?.sides.some(({ faults }) => faults.length > 0);
-  const answered = session.scenario && description && (hasFaults || !lesson);
-  const invitation = "click any node, link or client to inject a fault at the current playback time.";
+  const match = session.scenario?.lesson;
+  const waiting = session.opened.lessons.find(({ name }) => name === match?.name && !match.same_faults);
+  const answered = session.scenario && description && !waiting;
+  const unchanged = match ? match.same : described === text;
   element("question").textContent = session.scenario?.name ?? "";
   element("hint").replaceChildren(...answered
-    ? [described === text ? "" : html("mark", {}, "The scenario has changed since this was written:"), " ", ...proseViews(description)]
-    : [!session.scenario ? "This scenario cannot be run. The reason is shown above its text."
-      : hasFaults ? "Drag a fault on the timeline, inject another, or change a setting below. Click a message to trace it."
-        : `There are no faults yet. ${lesson ? `Press the button, or ${invitation}` : `Now ${invitation}`}`]);
+    ? [unchanged ? "" : html("mark", {}, "The scenario has changed since this was written:"), " ", ...proseViews(description)]
+    : [invitationText(waiting)]);
   element("check").hidden = !session.scenario?.check;
   element("check").textContent = "This page shows one simulated run, and cannot run the model checker. " +
     `To check every order of events, download the scenario, and run: ${session.scenario?.check}`;
   element("guide").classList.toggle("answered", Boolean(answered));
   element("steps").hidden = !session.scenario;
   const first = { class: "primary", "data-focus": "first" };
-  refill(element("steps"), ...lesson && !hasFaults ? [button(lesson.click, () => lessonStrike(lesson), { ...first, class: "primary call" })]
-    : [button("Watch it", watch, first), button("Check 30 seeds", () => visit("seeds", compare)),
+  const hasFaults = session.scenario?.sides.some(({ faults }) => faults.length > 0);
+  const lead = waiting ? button(waiting.click, () => lessonStrike(waiting), { ...first, class: hasFaults ? "primary" : "primary call" })
+    : button("Watch it", watch, first);
+  refill(element("steps"), lead, ...waiting && !hasFaults ? []
+    : [button("Check 30 seeds", () => visit("seeds", compare)),
       button("Settings", () => element("change").scrollIntoView()),
       button("Get a plot", () => visit("take", () => figureShow("figure", "timeline")))]);
 }

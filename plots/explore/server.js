@@ -19,7 +19,7 @@ import { workerAsk } from "./workers.js";
  *            more_faults: number}} Side
  * @typedef {{line: number, text: string}} Problem
  * @typedef {{text: string, name: string, description: string | null, seed: string, check: string | null,
- *            notes: Problem[], variants: string[], sides: Side[]}} Scenario
+ *            lesson?: {name: string, same_faults: boolean, same: boolean}, notes: Problem[], variants: string[], sides: Side[]}} Scenario
  * @typedef {{verdict: string | null, tone: string | null, reasons: string[], statements: string[], notes: string[],
  *            details: string[]}} Conclusion
  * @typedef {{key: string, label: string, help: string, words: string, value: number | null, shown: boolean,

@@ -1,5 +1,5 @@
 // The work that takes longer than a run: many seeds, a hunt, figures and files.
-import { html } from "../report/report.js";
+import { copyButton, html } from "../report/report.js";
 import { fragment } from "./address.js";
 import { STANDALONE, ask } from "./server.js";
 import { change, changesDone, element, notify, on, order, session, store, work } from "./session.js";
@@ -38,6 +38,12 @@ async function boxAsk(box, task, more, doing) {
   return last;
 }
 
+/** It contains the whole scenario, so only its start is in view. @param {string} command */
+function commandViews(command) {
+  const view = html("pre", { class: "command", tabindex: 0 }, html("code", {}, command));
+  return [view, copyButton(view)];
+}
+
 // ---- many seeds ----
 
 /** The second line of a cell is its interval. @param {import("./server.js").Table} table */
@@ -59,7 +65,7 @@ export async function compare() {
   const picture = html("div", { id: "study-figure" });
   element("study").append(html("div", { class: "columns" },
     html("div", {}, html("div", { class: "conclusion" }, ...conclusionViews(comparison), ...noteViews(comparison)),
-    picture, html("pre", {}, html("code", {}, comparison.command))),
+    picture, ...commandViews(comparison.command)),
     html("div", {}, ...comparison.tables.map(tableView))));
   await figureShow("study-figure", work().sides.length > 1 ? "tradeoff" : "seeds");
 }
@@ -140,7 +146,7 @@ async function share() {
 function commandsFill() {
   element("commands").replaceChildren(...(session.scenario?.sides ?? []).flatMap(({ command }, side) => {
     const { answer, answered } = session.results[side];
-    return [html("pre", {}, html("code", {}, command)), html("p", { class: "note" }, `Seed ${session.scenario?.seed}`,
+    return [...commandViews(command), html("p", { class: "note" }, `Seed ${session.scenario?.seed}`,
       ...answer && answered ? [", fingerprint ", html("code", { class: "fingerprint" }, answer.fingerprint)] : [])];
   }));
 }

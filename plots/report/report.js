@@ -1001,7 +1001,7 @@ for (const box of document.querySelectorAll(".film")) {
 // ---- the table of failures ----
 
 /** @param {Element} code */
-function copyButton(code) {
+export function copyButton(code) {
   const button = html("button", { type: "button", "aria-live": "polite" }, "Copy the command");
   button.addEventListener("click", async () => {
     const copied = await navigator.clipboard?.writeText(code.textContent ?? "").then(() => true, () => false); // plain HTTP has no clipboard

@@ -3,7 +3,7 @@ const assert = require("node:assert/strict");
 const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const { test, before, after } = require("node:test");
-const { DESKTOP, PHONE, assertFits, assertReadable, browserLaunch, exploreStart, noiseOf } = require("./tools.js");
+const { DESKTOP, PHONE, assertFits, assertReadable, browserLaunch, exploreStart, noiseOf, pasted, printed } = require("./tools.js");
 
 const { CRASHQ, HOSTILE, SHOTS } = process.env;
 let browser;
@@ -86,8 +86,7 @@ for (const [way, viewport, user] of [["desktop", DESKTOP, pointer], ["phone", PH
 
     const [text, fingerprints] = [await yaml(page), await page.locator(".fingerprint").allInnerTexts()];
     assert.equal(await downloaded(page, () => user.press(named(page, "Download the scenario"))), text);
-    const repeated = (await page.locator("#commands pre").allInnerTexts()).map((line) =>
-      JSON.parse(spawnSync(CRASHQ, [...line.split(" ").slice(1), "--json"], { cwd: "downloads" }).stdout).fingerprint);
+    const repeated = (await page.locator("#commands pre").allTextContents()).map((command) => pasted(command).fingerprint);
     assert.deepEqual([repeated, new Set(repeated).size], [fingerprints, 2]);
     if (user === pointer) await assertReadable(page);
     await assertFits(page, viewport);
@@ -117,6 +116,30 @@ exploreTest("the first click answers the first question, and the second gives a 
   if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore-trace.png` });
   await page.getByText(/is lost: only n1 had it/).click();
   assert.match(await page.locator(".side .cluster").first().getAttribute("aria-label"), /^n1: down.*: leader/);
+});
+
+exploreTest("a lesson answers only for its own fault, however it was injected", {}, async (page) => {
+  const kill = (node) => async () => {
+    await page.getByRole("button", { name: `Inject a fault into ${node} ` }).first().click();
+    await page.locator("#menu button").first().click();
+  };
+  await causes(page, /kill: n2/, kill("n2"));
+  assert.deepEqual(await lost(page), [0, 0]);
+  assert.match(await page.locator("#hint").innerText(), /^These are the results of your own faults/);
+  assert.ok(await named(page, "Kill n1").isVisible());
+  await causes(page, /^(?![^]*kill: n2)/, () => named(page, "Undo").click());
+  await causes(page, /at: 5s, kill: n1/, kill("n1"));
+  assert.match(await page.locator("#hint").innerText(), /^\s*Passive replication does/);
+});
+
+exploreTest("a click adds a delay and a partition, and paper keeps the settings", { viewport: PHONE }, async (page) => {
+  for (const [label, pattern] of [["Delay every link", /delay: 200ms/], ["Partition with the producers", /\[n1, producer web\]/]]) {
+    await named(page, "Inject a fault into n1 leader").click();
+    if (SHOTS) await page.screenshot({ path: `${SHOTS}/explore-menu.png` });
+    await causes(page, pattern, () => page.locator("#menu button", { hasText: label }).click());
+    assert.doesNotMatch(await page.locator("#screen, #results").allInnerTexts().then(String), /UNSURE/);
+  }
+  assert.match(await printed(page), /Confirm after[^]{0,200}\bprimary\s+all\b/);
 });
 
 const pictures = (page) => page.locator(".side:visible .cluster").evaluateAll((all) => all.map((each) => each.ariaLabel));

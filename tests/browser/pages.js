@@ -1,12 +1,13 @@
 // Tests the reports and figures in the current directory. tests/browser/run writes them.
 const assert = require("node:assert/strict");
+const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const { test, before, after } = require("node:test");
 const { pathToFileURL } = require("node:url");
-const { DESKTOP, PHONE, assertFits, assertReadable, browserLaunch, noiseOf } = require("./tools.js");
+const { DESKTOP, PHONE, assertFits, assertReadable, browserLaunch, noiseOf, pasted, printed } = require("./tools.js");
 
 const PAPER = { width: 680, height: 1000 }; // A4 without its margins
-const { HOSTILE, SHOTS } = process.env;
+const { CRASHQ, HOSTILE, SHOTS } = process.env;
 const files = (ending) => fs.readdirSync(".").filter((file) => file.endsWith(ending));
 let browser;
 
@@ -334,13 +335,53 @@ pageTest("the player shows each partition with its group, and steps to each lost
   assert.deepEqual([told, told > 12], [messages.lost, true]);
 });
 
-pageTest("a cell of the demo's table opens its intervals and its command", "demo.html", async (page) => {
-  assert.equal(await page.locator(".matrix button").count(), 4 * 12);
-  assert.equal(await page.locator("[popover]:visible").count(), 0);
-  await page.locator(".matrix tr", { hasText: "producers-split" }).locator("button").nth(1).click();
-  assert.match(await page.locator("[popover]:visible").innerText(), /95 % interval.*--only passive-async --set faults=producers-split --seed \d/s);
-  await page.keyboard.press("Escape");
-  assert.equal(await page.locator("[popover]:visible").count(), 0);
+const splitCell = (page) => page.locator(".matrix tr", { hasText: "producers-split" }).locator("button").nth(1);
+
+pageTest("the demo's table prints the numbers of the terminal", "demo.html", async (page) => {
+  const rows = String(spawnSync(CRASHQ, ["report", "demo"]).stdout).split("\n").filter((line) => /\|.*%/.test(line));
+  const paper = (await printed(page)).replace(/\s+/g, " ");
+  assert.equal(rows.length, 12);
+  for (const row of rows) {
+    const [name, ...cells] = row.split("|").map((cell) => cell.trim().replace(/ +/g, " "));
+    assert.ok(paper.includes(name) && paper.includes(cells.join(" ")), row);
+  }
+  assert.match(paper, /100 % available .*lost messages/);
+});
+
+pageTest("a cell's command gives the numbers of its worst seed in an empty folder", "demo.html", async (page) => {
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await splitCell(page).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("button", { name: "Copy the command" }).click();
+  await dialog.getByText("Copied").waitFor();
+  const { seed, scorecard } = pasted(await page.evaluate(() => navigator.clipboard.readText()));
+  assert.ok(scorecard.lost.value > 0);
+  assert.match(await dialog.innerText(), new RegExp(`95 % interval.\\sseed ${seed}\\nlost\\t.*\\t${scorecard.lost.value}\\n`));
+});
+
+pageTest("a keyboard opens a cell, stays in it, and returns to it", "demo.html", async (page) => {
+  assert.equal(await page.locator("dialog:visible").count(), 0);
+  await splitCell(page).press("Enter");
+  if (SHOTS) await page.screenshot({ path: `${SHOTS}/cell.png` });
+  await assertReadable(page);
+  for (let presses = 0; presses < 8; presses++) {
+    await page.keyboard.press("Tab");
+    assert.ok(await page.evaluate(() => document.activeElement.matches("body, dialog[open], dialog[open] *")));
+  }
+  await page.getByRole("button", { name: "Close" }).press("Enter");
+  assert.equal(await page.locator("dialog:visible").count(), 0);
+  assert.ok(await splitCell(page).evaluate((cell) => cell === document.activeElement));
+});
+
+pageTest("a dark phone names the hidden designs, and keeps the names of the rows", "demo.html", async (page) => {
+  await page.emulateMedia({ colorScheme: "dark" });
+  await assertFits(page, { width: 390, height: 844 });
+  await page.getByText(/^Scroll for .*quorum →$/).waitFor();
+  await page.locator(".matrix .scroll").evaluate((scroll) => { scroll.scrollLeft = scroll.scrollWidth; });
+  await page.getByText(/^Scroll for ← active[^→]*$/).waitFor();
+  assert.ok((await page.getByRole("rowheader", { name: "producers-split" }).boundingBox()).x >= 0);
+  if (SHOTS) await page.locator(".matrix").screenshot({ path: `${SHOTS}/table-phone.png` });
+  await assertReadable(page, { runOnly: ["color-contrast"] });
 });
 
 pageTest("the page of a comparison and a check is short, and has each picture once", "designs.html", async (page) => {

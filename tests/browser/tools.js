@@ -1,7 +1,10 @@
 // The browser of the tests, and the server of `crashq explore`.
 const assert = require("node:assert/strict");
-const { spawn } = require("node:child_process");
+const { spawn, spawnSync } = require("node:child_process");
 const { once } = require("node:events");
+const fs = require("node:fs");
+const os = require("node:os");
+const path = require("node:path");
 const axe = require("axe-core");
 const { chromium } = require("playwright-core");
 
@@ -47,4 +50,20 @@ async function exploreStart(...words) {
   return { server, address: String(line).trim() };
 }
 
-module.exports = { DESKTOP, OFFLINE, PHONE, assertFits, assertReadable, browserLaunch, exploreStart, noiseOf };
+// Pastes a command into a shell in an empty folder, and returns its result.json.
+function pasted(command) {
+  const cwd = fs.mkdtempSync(path.join(os.tmpdir(), "crashq-pasted-"));
+  try {
+    spawnSync("sh", ["-c", command], { cwd, env: { ...process.env, PATH: `${path.dirname(process.env.CRASHQ)}:${process.env.PATH}` } });
+    return JSON.parse(fs.readFileSync(path.join(cwd, "out/latest/result.json"), "utf8"));
+  } finally {
+    fs.rmSync(cwd, { recursive: true });
+  }
+}
+
+// The text of the printed page, with the layout of its lines.
+async function printed(page) {
+  return String(spawnSync("pdftotext", ["-layout", "-", "-"], { input: await page.pdf({ format: "A4" }) }).stdout);
+}
+
+module.exports = { DESKTOP, OFFLINE, PHONE, assertFits, assertReadable, browserLaunch, exploreStart, noiseOf, pasted, printed };

@@ -17,23 +17,43 @@
 #define FAULT_LASTS "3s"
 #define NAMED_NODES_MAX 64 /* the loader refuses a larger count with its own words */
 
+/* How a fault names the part of the picture that was clicked. */
+enum aim {
+    AIM_TARGET,
+    AIM_LINK,
+    AIM_ITS_LINKS, /* as the key `of` */
+    AIM_NOTHING,
+    AIM_WITH_PRODUCERS, /* as a group of a partition; the other group has all other nodes and clients */
+    AIM_WITH_CONSUMERS,
+};
+
 static const struct injection {
     const char *name, *label;
     const char *action;
     const char *targets; /* the parts of the picture that offer it */
     const char *more;    /* further keys of the fault */
+    enum aim aim;
+    const char *help; /* NULL: that of the action */
 } injections[] = {
-    {"kill", "Kill", "kill", "node producer consumer zone dependency", "{}"},
-    {"power-off", "Power off", "power-off", "node zone", "{}"},
-    {"pause", "Pause", "pause", "node producer consumer zone dependency", "{}"},
-    {"stop", "Stop gracefully", "stop", "node producer", "{}"},
-    {"isolate", "Isolate", "isolate", "node producer consumer zone", "{}"},
-    {"disconnect", "Disconnect", "disconnect", "producer consumer", "{}"},
-    {"stall", "Stall", "stall", "consumer", "{}"},
-    {"slow-node", "Slow down", "slow-cpu", "node", "{factor: 5000}"},
-    {"slow-work", "Slow down", "slow-cpu", "consumer dependency", "{factor: 10}"},
-    {"cut", "Cut", "cut", "link", "{}"},
-    {"slow-link", "Slow down", "degrade", "link producer", "{latency: +200ms}"},
+    {"kill", "Kill", "kill", "node producer consumer zone dependency", "{}", AIM_TARGET, NULL},
+    {"power-off", "Power off", "power-off", "node zone", "{}", AIM_TARGET, NULL},
+    {"pause", "Pause", "pause", "node producer consumer zone dependency", "{}", AIM_TARGET, NULL},
+    {"stop", "Stop gracefully", "stop", "node producer", "{}", AIM_TARGET, NULL},
+    {"isolate", "Isolate", "isolate", "node producer consumer zone", "{}", AIM_TARGET, NULL},
+    {"split-producers", "Partition with the producers", "partition", "node zone", "{}", AIM_WITH_PRODUCERS,
+     "cuts it and the producers off from the other nodes and the consumers"},
+    {"split-consumers", "Partition with the consumers", "partition", "node zone", "{}", AIM_WITH_CONSUMERS,
+     "cuts it and the consumers off from the other nodes and the producers"},
+    {"disconnect", "Disconnect", "disconnect", "producer consumer", "{}", AIM_TARGET, NULL},
+    {"stall", "Stall", "stall", "consumer", "{}", AIM_TARGET, NULL},
+    {"slow-node", "Slow down", "slow-cpu", "node", "{factor: 5000}", AIM_TARGET, NULL},
+    {"slow-work", "Slow down", "slow-cpu", "consumer dependency", "{factor: 10}", AIM_TARGET, NULL},
+    {"cut", "Cut", "cut", "link", "{}", AIM_LINK, NULL},
+    {"slow-link", "Slow down", "degrade", "link producer", "{latency: +200ms}", AIM_LINK, NULL},
+    {"delay", "Delay its links", "delay", "node consumer zone", "{delay: 200ms}", AIM_ITS_LINKS,
+     "adds 200 ms to all of its links, including those of clients"},
+    {"delay-all", "Delay every link", "delay", "link node", "{delay: 200ms}", AIM_NOTHING,
+     "adds 200 ms to every link, including the clients', so it reaches every design"},
 };
 
 static void text_put(struct tree_node *map, const char *key, const char *text)
@@ -75,7 +95,8 @@ void injections_write(struct json *json)
         json_string(json, "name", injection->name);
         json_string(json, "label", injection->label);
         json_string(json, "targets", injection->targets);
-        json_string(json, "help", kind_named(injection->action)->keys[0].line);
+        json_string(json, "help",
+                    injection->help != NULL ? injection->help : kind_named(injection->action)->keys[0].line);
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -136,6 +157,27 @@ static char *selector_of(const char *target)
                      dot != NULL ? (size_t)(dot + 1 - target) + strspn(dot + 1, G_CSET_DIGITS) : strlen(target));
 }
 
+/* `first` and each group of a section, which is "producers" or "consumers". */
+static struct tree_node *partition_side(const struct tree_node *root, const char *first, const char *section)
+{
+    struct tree_node *side = tree_collection(TREE_LIST, root->at);
+    const struct tree_node *groups = tree_get(root, section);
+    g_ptr_array_add(side->items, tree_text(first, root->at));
+    for (guint i = 0; i < tree_count(groups); i++) {
+        g_autofree char *group = g_strdup_printf("%.*s %s", (int)strlen(section) - 1, section, tree_name_at(groups, i));
+        g_ptr_array_add(side->items, tree_text(group, root->at));
+    }
+    return side;
+}
+
+static struct tree_node *partition_of(const struct tree_node *root, const char *target, bool with_producers)
+{
+    struct tree_node *sides = tree_collection(TREE_LIST, root->at);
+    g_ptr_array_add(sides->items, partition_side(root, target, with_producers ? "producers" : "consumers"));
+    g_ptr_array_add(sides->items, partition_side(root, "all", with_producers ? "consumers" : "producers"));
+    return sides;
+}
+
 static char *injection_add(struct tree_node *root, const struct edit *edit)
 {
     const struct injection *injection = injections, *end = injections + G_N_ELEMENTS(injections);
@@ -150,9 +192,14 @@ static char *injection_add(struct tree_node *root, const struct edit *edit)
     struct tree_node *fault = tree_collection(TREE_MAP, root->at), *more = yaml_map_read(injection->more, NULL);
     text_put(fault, "name", name);
     text_put(fault, "at", edit->at);
-    text_put(fault, injection->action, strstr(injection->targets, "link") != NULL ? link : target);
+    if (injection->aim == AIM_TARGET || injection->aim == AIM_LINK)
+        text_put(fault, injection->action, injection->aim == AIM_LINK ? link : target);
+    if (injection->aim == AIM_WITH_PRODUCERS || injection->aim == AIM_WITH_CONSUMERS)
+        tree_put(fault, injection->action, partition_of(root, target, injection->aim == AIM_WITH_PRODUCERS));
     for (guint i = 0; i < more->items->len; i++)
         g_ptr_array_add(fault->items, tree_copy(more->items->pdata[i]));
+    if (injection->aim == AIM_ITS_LINKS)
+        text_put(fault, "of", target);
     const char *ends_with = kind_named(injection->action)->ends_with;
     if (ends_with != NULL)
         text_put(fault, ends_with, FAULT_LASTS);

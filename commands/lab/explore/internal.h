@@ -78,6 +78,10 @@ bool lesson_exists(const char *name);
 struct tree_node *lesson_tree(const char *name);
 /* The same before the reader's click: without its faults and its expectations. */
 char *lesson_start(const char *name);
+/* How far a scenario is the one that the lesson's answer is about. */
+enum lesson_match { LESSON_OTHER_FAULTS, LESSON_OTHER_SETTINGS, LESSON_SAME };
+/* Returns the name of the lesson whose answer the scenario has as its description, or NULL. */
+const char *lesson_compare(const char *text, enum lesson_match *ret_match);
 void lessons_write(struct json *json);
 void questions_write(struct json *json);
 
@@ -130,6 +134,8 @@ void failure_send(const char *format, ...) G_GNUC_PRINTF(1, 2);
 void problems_write(struct json *json, const char *key, const GPtrArray *problems);
 void file_send(const char *name, const char *bytes, gsize length);
 
+/* The scenario for use in another folder: it names its recordings by their whole paths. The caller frees it. */
+char *portable_text(const struct page_work *work);
 /* The command line that runs this side of the downloaded scenario. The caller frees it. */
 char *side_command(const struct page_work *work, const char *command, const struct scenario *side);
 /* Tells the page why it cannot run this side, and which command can. */

@@ -5,6 +5,7 @@
 
 #include "analysis/text/data_files.h"
 #include "sim/scenario/stored_tree.h"
+#include "sim/scenario/yaml_tree.h"
 
 static const struct lesson {
     const char *name, *title, *click;
@@ -42,20 +43,69 @@ struct tree_node *lesson_tree(const char *name)
     return text != NULL ? yaml_map_read(text, NULL) : NULL;
 }
 
+/* Leaves what is there before the reader's click. */
+static void answer_remove(struct tree_node *lesson)
+{
+    struct tree_node *variant;
+    tree_remove(lesson, "faults");
+    for (guint i = 0; (variant = tree_entry(lesson, "variants", i)) != NULL; i++)
+        tree_remove(variant, "expect");
+}
+
 char *lesson_start(const char *name)
 {
     g_autofree char *text = lesson_text(name);
     struct tree_node *whole = text != NULL ? yaml_map_read(text, NULL) : NULL;
     if (whole == NULL)
         return NULL;
-    struct tree_node *start = tree_copy(whole), *variant;
-    tree_remove(start, "faults");
-    for (guint i = 0; (variant = tree_entry(start, "variants", i)) != NULL; i++)
-        tree_remove(variant, "expect");
+    struct tree_node *start = tree_copy(whole);
+    answer_remove(start);
     char *rewritten = yaml_rewritten(text, whole, start);
     tree_free(start);
     tree_free(whole);
     return rewritten;
+}
+
+/* A click on the picture gives a fault another name than the lesson does. The caller frees the text. */
+static char *unnamed_faults(struct tree_node *root)
+{
+    const struct tree_node *faults = tree_get(root, "faults");
+    if (faults == NULL || faults->kind != TREE_LIST)
+        return g_strdup("");
+    for (guint i = 0; i < faults->items->len; i++)
+        if (tree_count(faults->items->pdata[i]) > 0)
+            tree_remove(faults->items->pdata[i], "name");
+    return tree_inline(faults);
+}
+
+/* Changes both trees. */
+static enum lesson_match trees_match(struct tree_node *own, struct tree_node *lesson)
+{
+    g_autofree char *own_faults = unnamed_faults(own), *lesson_faults = unnamed_faults(lesson);
+    if (!g_str_equal(own_faults, lesson_faults))
+        return LESSON_OTHER_FAULTS;
+    answer_remove(own);
+    answer_remove(lesson);
+    g_autofree char *own_rest = tree_inline(own), *lesson_rest = tree_inline(lesson);
+    return g_str_equal(own_rest, lesson_rest) ? LESSON_SAME : LESSON_OTHER_SETTINGS;
+}
+
+/* The description identifies a lesson also in a shared link or a downloaded file. */
+const char *lesson_compare(const char *text, enum lesson_match *ret_match)
+{
+    struct tree_node *own = yaml_map_read(text, NULL);
+    const char *found = NULL;
+    for (size_t i = 0; i < G_N_ELEMENTS(lessons) && own != NULL && found == NULL; i++) {
+        struct tree_node *lesson = lesson_tree(lessons[i].name);
+        if (lesson != NULL &&
+            g_str_equal(stored_tree_text(own, "description"), stored_tree_text(lesson, "description"))) {
+            found = lessons[i].name;
+            *ret_match = trees_match(own, lesson);
+        }
+        g_clear_pointer(&lesson, tree_free);
+    }
+    g_clear_pointer(&own, tree_free);
+    return found;
 }
 
 void lessons_write(struct json *json)

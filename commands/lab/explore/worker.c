@@ -212,8 +212,7 @@ void file_send(const char *name, const char *bytes, gsize length)
     line_send(&json);
 }
 
-/* The download lands in another folder, so it names the recordings of the scenario by their whole paths. */
-static void task_download(struct page_work *work)
+char *portable_text(const struct page_work *work)
 {
     const struct scenario *base = work->scenarios->pdata[0];
     g_autoptr(GPtrArray) recordings = resume_recordings(base);
@@ -230,10 +229,16 @@ static void task_download(struct page_work *work)
     struct tree_node *moved = old != NULL ? tree_copy(old) : NULL;
     if (moved != NULL)
         recordings_take(recordings, base, moved);
-    g_autofree char *text = moved != NULL ? yaml_rewritten(work->text, old, moved) : g_strdup(work->text);
-    file_send(work->name, text, strlen(text));
+    char *text = moved != NULL ? yaml_rewritten(work->text, old, moved) : g_strdup(work->text);
     tree_free(moved);
     tree_free(old);
+    return text;
+}
+
+static void task_download(struct page_work *work)
+{
+    g_autofree char *text = portable_text(work);
+    file_send(work->name, text, strlen(text));
 }
 
 static void task_save(struct page_work *work)

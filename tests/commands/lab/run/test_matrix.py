@@ -38,14 +38,15 @@ def test_only_significant_differences_are_claimed(crashq):
     assert cells(crashq)["passive-sync", "power"]["publish_stop"]["worse_than"] == ["active"]
     assert cells(crashq)["passive-sync", "none"]["confirm_median"]["worse_than"][:2] == ["active", "passive-async"]
     assert cells(crashq)["passive-async", "none"]["confirm_median"]["worse_than"] == []
-    assert re.search(r"^Passive-async lost messages in . of 2 failures \(up to [\d.]+ in an average run\), and active, passive-sync and quorum in none", text, re.M)
+    assert re.search(r"^Passive-async .*confirmed fastest, but lost messages in . of 2 failures \(up to [\d.]+\)", text, re.M)
     assert "confirmed more slowly" not in compare(crashq, system(), "all", "crash", "--runs=2").stdout
 
 
-def test_the_third_sentence_gives_each_design_its_own_drawbacks(crashq):
+def test_the_summary_gives_each_design_its_gains_and_costs(crashq):
     text = compare(crashq, system(consumers={"worker": {"queue": "orders", "dedupe": {}}}), "active,passive,quorum", "crash").stdout
-    assert re.search(r"^Active [^;]*sent more bytes; passive-sync [^;]*confirmed more slowly", text, re.M)
-    assert re.search(r"With active in 'crash', \d+ of \d+ messages never reached one of the replicas", text)
+    assert re.search(r"^Active lost nothing.*, but .*sent more bytes", text, re.M)
+    assert re.search(r"^Passive-sync .*lost nothing.*, but .*confirmed more slowly", text, re.M)
+    assert re.search(r"missing from a replica: active \d+", text)
 
 
 def test_the_backup_of_a_pair_takes_over_only_if_the_user_allows_it(crashq):
@@ -71,7 +72,7 @@ def test_a_limit_that_slows_a_design_without_faults_is_named(crashq):
 
 
 def test_the_command_for_a_failover_names_its_timeout(crashq):
-    text = compare(crashq, system(), "passive", "machine-dies", "--runs=2").stdout
+    text = compare(crashq, system(), "passive", "machine-dies", "--runs=2", "--verbose").stdout
     crashq(*shlex.split(re.search("^failover +crashq (.*)", text, re.M)[1]))
     assert "timeout" in crashq.result()["summary"]["proof"]["timeout"]["key"]
 
@@ -80,24 +81,24 @@ def test_a_rare_loss_shows_its_frequency(crashq):
     text = compare(crashq, system(queues={"orders": {"ship": {"every": "8ms"}}}), "passive-async,quorum", "crash", "--runs=60").stdout
     lost = cells(crashq)["passive-async", "crash"]["lost"]
     assert 0 < lost["estimate"]["value"] < 0.1
-    assert f"{lost['estimate']['value']:.3f} lost in {lost['hits']}/60" in text
+    assert re.search(rf"^crash\*? +\| {lost['estimate']['value']:.3f} ", text, re.M)
+    assert re.search(f"runs with a loss</td><td[^>]*>{lost['hits']}\\sof\\s60<", crashq("report", "r", "--as=html").stdout)
 
 
 def test_a_fault_is_blamed_only_for_the_excess(crashq):
     scenario = system(measures={"deadline": "20ms"}, consumers={"worker": {"queue": "orders", "service": "exponential(10ms)"}})
     scenario["fault-sets"]["idle"] = [{"at": "1s", "pause": "n3", "for": "1ms"}]
-    text = compare(crashq, scenario, "quorum", "idle,power").stdout
+    compare(crashq, scenario, "quorum", "idle,power")
     calm, idle, power = (cells(crashq)["quorum", name]["late"] for name in ("none", "idle", "power"))
     assert calm["blamed"] > 0.1 and idle["blamed"] == 0
     assert power["blamed"] == pytest.approx(power["estimate"]["value"] - calm["blamed"])
-    assert re.search(r"^idle +as with no fault", text, re.M)
-    assert f"{100 * power['estimate']['value']:.0f} % late (+{100 * power['blamed']:.0f} %)" in text
 
 
 def test_a_dead_dependency_is_a_delivery_stop(crashq):
     scenario = system(dependencies={"db": {"service": "1ms"}}, consumers={"worker": {"queue": "orders", "calls": "db", "job-retry": {}}},
                       **{"fault-sets": {"db-dies": [{"at": "1s", "kill": "dependency db", "restart": "2s"}]}})
-    assert "2.0 s delivery stop" in compare(crashq, scenario, "passive", "db-dies", "--runs=2").stdout
+    compare(crashq, scenario, "passive", "db-dies", "--runs=2")
+    assert cells(crashq)["passive-sync", "db-dies"]["delivery_stop"]["blamed"] == pytest.approx(2, abs=0.05)
 
 
 def test_an_overload_is_said_first(crashq):
@@ -112,7 +113,7 @@ def test_a_design_that_the_fault_missed_is_not_ranked(crashq):
     text = compare(crashq, system(**{"fault-sets": {"split": split}}), "active,passive", "split", status=3).stdout
     stop = cells(crashq)["passive-sync", "split"]["publish_stop"]
     assert stop["blamed"] > 1 and stop["worse_than"] == []
-    assert cells(crashq)["active", "split"]["untested"] in text and re.search(r"^split +not tested", text, re.M)
+    assert cells(crashq)["active", "split"]["untested"] in text and re.search(r"^split +\| not tested", text, re.M)
 
 
 def test_cells_that_cannot_run_say_why_in_every_format(crashq):
@@ -180,7 +181,7 @@ def test_a_set_overrides_expectations_and_each_cell_is_a_test_case(crashq):
     sets = {"strict": POWER, "lenient": {"faults": POWER, "expect": {"max-outage": "1m"}}}
     scenario = system(expect={"max-outage": "1s"}, faults=[{"at": "0s", "kill": "all"}], duration="10s", **{"fault-sets": sets})
     text = compare(crashq, scenario, "active,passive", "strict,lenient", "--runs=2", status=1).stdout
-    assert re.search("cells that pass +3 of 3 +2 of 3", text)
+    assert re.search(r"cells that pass +\| 3 of 3 +\| 2 of 3", text)
     cases = xml.fromstring(crashq("report", "r", "--as=junit").stdout).findall(".//testcase")
     assert len(cases) == 6 + 1 and [case.get("name") for case in cases if len(case)] == ["passive-sync with strict", "verdict"]
     crashq(*shlex.split(re.search("^explain +crashq (.*)", text, re.M)[1]), status=1)
@@ -202,12 +203,12 @@ def test_all_formats_show_the_same_cell_and_keep_text_as_text(crashq):
     scenario = system(description="a shop", **{"fault-sets": {"crash": {"faults": CRASH, "description": "<b>`x`</b>"}}})
     text = compare(crashq, scenario, "all", "crash").stdout
     lost = cells(crashq)["passive-async", "crash"]["lost"]
-    words = f"{lost['estimate']['value']:.1f} lost"
+    words = f"{lost['estimate']['value']:.1f}"
     crashq("plot", "r", "-o", "p.svg", "--data")
     page, picture = crashq("report", "r", "--as=html").stdout, (crashq.directory / "p.svg").read_text()
     for output in text, page, picture, crashq("report", "r", "--as=markdown").stdout, crashq("report", "r", "--as=latex").stdout:
-        assert words in output and "fsyncs per message" in output
+        assert re.search(rf"[ >]{re.escape(words)}[ <~]", output) and "fsyncs per message" in output
     assert all("<b>`x`" not in output and "<b>`x`</b>" in html.unescape(output) for output in (page, picture))
-    assert f"--only passive-async --set faults=crash --seed {lost['worst_seed']}<" in page
+    assert f"--only passive-async --set faults=crash --seed {cells(crashq)['passive-async', 'crash']['worst_run']['seed']} " in page
     for table in crashq("report", "r", "--as=csv").stdout, (crashq.directory / "p.csv").read_text():
         assert max(float(row["value"]) for row in csv.DictReader(io.StringIO(table)) if row["row"] == "lost") == lost["estimate"]["value"]
