@@ -5,7 +5,7 @@
 #   shade_name[]       the key, from the digit 0 on; an empty name is left out
 #   across             the number of columns
 
-array fills[9] = ["#F8F9FA", "#FCF0C4", "#F7D274", "#EDA543", "#D9772B", "#8F1D00", "#FFFFFF", "#DDF1E6", "#8F1D00"]
+array fills[9] = ["#F8F9FA", "#FAE9B0", "#F5CC68", "#EDA543", "#D9772B", "#8F1D00", "#FFFFFF", "#DDF1E6", "#8F1D00"]
 shade(i) = strstrt("012345678", shades[i:i])
 is_dark(s) = s == 6 || s == 9
 rows = lead_count / across

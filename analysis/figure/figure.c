@@ -13,7 +13,7 @@ const struct figure_kind figure_kinds[] = {
     {"seeds", "distribution of measures over the seeds", figure_seeds, false},
     {"sweep", "measures over the parameters that 'vary' lists", figure_sweep, false},
     {"map", "one measure over two varied keys, as a grid of shaded cells", figure_map, false},
-    {"matrix", "the impact of each failure on each variant, for 'compare --faults'", figure_matrix, false},
+    {"matrix", "loss, availability and latency under each failure, for 'compare --faults'", figure_matrix, false},
     {"detector", "detection time against false suspicions, while a timeout varies", figure_detector, false},
     {"failover", "the outages after each fault, and the phases of each failover", figure_failover, true},
     {"availability", "faults and outages over time, with the causes that were proved", figure_availability, true},

@@ -114,13 +114,11 @@ static void further_lines_add(struct page_table *table, const struct fault_matri
                                            SCORE_CONFIRM_P99,
                                            SCORE_END_TO_END_P99,
                                            SCORE_BACKLOG};
-    static const enum matrix_measure impacts[] = {MATRIX_FAILED, MATRIX_DROPPED, MATRIX_UNFINISHED, MATRIX_REORDERED,
-                                                  MATRIX_DIVERGENT};
     struct scorecard card = scorecard_read(matrix_point(matrix, set, variant));
-    for (size_t i = 0; i < G_N_ELEMENTS(impacts); i++) {
-        struct interval value = matrix_estimate(matrix, set, variant, impacts[i]);
-        if (value.centre > 0)
-            line_add(table, matrix_rows[impacts[i]].words, estimate_cell(NULL, MEASURE_COUNT, value), NULL);
+    for (enum score_id row = 0; row < SCORE_ROWS; row++) {
+        bool is_optional = score_rows[row].shown == SHOWN_IF_ANY || score_rows[row].shown == SHOWN_IF_DIFFERENT;
+        if (is_optional && score_rows[row].unit == MEASURE_COUNT && card.scores[row].hits > 0)
+            line_add(table, score_rows[row].name, score_cell(&card, row), NULL);
     }
     for (size_t i = 0; i < G_N_ELEMENTS(scores); i++)
         if (!isnan(card.scores[scores[i]].value.centre))

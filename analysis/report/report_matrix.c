@@ -142,14 +142,14 @@ static void gaps_add(struct report *report, const struct fault_matrix *matrix)
 /* The first cell speaks for all others. A missing majority is news only if a single failure causes it. */
 static void majority_cell_add(struct report *report, const struct fault_matrix *matrix)
 {
-    for (guint i = 0; i < matrix->sets * matrix->variants; i++) {
-        guint set = i / matrix->variants, variant = i % matrix->variants;
-        struct json_object *point = matrix_point(matrix, set, variant);
-        g_autofree char *name =
-            g_strdup_printf("%s in '%s'", matrix_variant(matrix, variant), field_text(matrix_set(matrix, set), "name"));
-        if (field_number(point, "reasons.majority.voters") == 2 && majority_note_add(report, point, name))
-            return;
-    }
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; variant < matrix->variants; variant++) {
+            struct json_object *point = matrix_point(matrix, set, variant);
+            g_autofree char *name = g_strdup_printf("%s in '%s'", matrix_variant(matrix, variant),
+                                                    field_text(matrix_set(matrix, set), "name"));
+            if (field_number(point, "reasons.majority.voters") == 2 && majority_note_add(report, point, name))
+                return;
+        }
 }
 
 /* The order of the colours: a failed cell, then by loss, and then by downtime. 0: the cell shows no impact. */

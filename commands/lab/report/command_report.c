@@ -88,7 +88,8 @@ static GRegex *names_regex(const struct figure_texts *texts)
 static char *cell_labelled(struct drawing *drawing, const GRegex *names, const struct page_table *table, guint index)
 {
     const char *cell = table->cells->pdata[index];
-    bool setting = index < table->aligns->len && table->aligns->str[index] != 'n' && strchr(cell, '.') != NULL;
+    bool is_text_head = index < table->aligns->len && table->aligns->str[index] != 'n';
+    bool setting = is_text_head && table->details == NULL && strchr(cell, '.') != NULL;
     g_autoptr(GPtrArray) head = g_ptr_array_new();
     for (guint i = 0; setting && i < table->aligns->len; i++)
         g_ptr_array_add(head, table->cells->pdata[i]);

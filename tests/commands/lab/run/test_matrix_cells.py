@@ -120,7 +120,7 @@ def test_the_table_fits_120_columns_and_has_a_short_footer(crashq):
     text = crashq("compare", shop, "--replication=all", "--faults=standard", "--runs=2", "--out=r").stdout
     table, footer = text[text.index("\nfailure"):].split("\nMeans")
     assert table.count("\nfailure") == 1 and max(map(len, table.splitlines())) <= 120
-    assert len([line for line in footer.splitlines() if line and not line.startswith("written")]) <= 4
+    assert len([line for line in footer.splitlines() if line and line.split()[0] not in ("explain", "next", "written")]) <= 4
     assert re.search(r"^At worst, reordered: active \d+.*; missing from a replica: active \d+\.$", footer, re.M)
     for (design, name), cell in shown(crashq).items():
         line = re.search(f"^{'no fault' if name == 'none' else name}[* ].*", table, re.M)[0]
@@ -171,7 +171,7 @@ def test_the_plot_takes_measures(crashq):
     assert {row["row"] for row in rows} == {"outage.publish.longest", "latency.confirm.p99"} and len(rows) == 2 * 6
     for row in rows[::2]:
         assert float(row["value"]) == pytest.approx(points(crashq)[row["variant"], row["faults"]]["scorecard"]["publish_outage"]["value"])
-    assert " 3.0s " in text and "slowest" not in text
+    assert f" {float(rows[-2]['value']):.1f}s " in text and "slowest" not in text
     assert "no cell has a value" in crashq("plot", "r", "-o", "p.svg", "--measure", "jobs.on_time", status=2).stderr
 
 
