@@ -33,18 +33,18 @@ static double impact_of(const struct fault_matrix *matrix, guint set, guint vari
     return measure == MATRIX_AVAILABILITY ? 1 - value : value;
 }
 
-/* Whether it is significantly better than some variant, and has the best mean or nearly so. */
+/* Whether it has the best mean or nearly so, and is significantly better than at least half of the others. */
 static bool is_ahead(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
 {
     const double near = 1.05;
-    bool beats_one = false;
+    guint beaten = 0;
     for (guint other = 0; other < matrix->variants; other++) {
         if (impact_of(matrix, set, variant, measure) >
             near * impact_of(matrix, set, other, measure) + matrix_rows[measure].minor)
             return false;
-        beats_one |= is_worse(matrix, set, other, variant, measure);
+        beaten += is_worse(matrix, set, other, variant, measure);
     }
-    return beats_one;
+    return beaten > 0 && 2 * beaten >= matrix->variants - 1;
 }
 
 static bool loses(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
