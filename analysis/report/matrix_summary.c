@@ -54,7 +54,8 @@ static bool loses(const struct fault_matrix *matrix, guint set, guint variant, e
 
 struct tally { /* of the failures in which a variant meets a condition */
     guint count;
-    double worst; /* mean among them */
+    guint worst_set; /* among them */
+    double worst;    /* its mean */
 };
 
 typedef bool cell_condition(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure);
@@ -66,9 +67,11 @@ static struct tally tally_of(const struct fault_matrix *matrix, guint variant, e
     for (guint set = 0; set < matrix->sets; set++) {
         if (set == matrix->calm || !condition(matrix, set, variant, measure))
             continue;
-        double value = matrix_estimate(matrix, set, variant, measure).centre;
-        tally.count++;
-        tally.worst = measure == MATRIX_AVAILABILITY ? fmin(tally.worst, value) : fmax(tally.worst, value);
+        if (tally.count++ == 0 ||
+            impact_of(matrix, set, variant, measure) > impact_of(matrix, tally.worst_set, variant, measure)) {
+            tally.worst_set = set;
+            tally.worst = matrix_estimate(matrix, set, variant, measure).centre;
+        }
     }
     return tally;
 }
@@ -119,15 +122,16 @@ static void loss_weigh(struct balance *balance)
 }
 
 /* Adds a cost if the variant was worse than another one. Returns whether it did. */
-static bool drawback_weigh(struct balance *balance, enum matrix_measure measure, const char *verb, const char *towards)
+static bool drawback_weigh(struct balance *balance, enum matrix_measure measure, const char *verb)
 {
     struct tally behind = tally_of(balance->matrix, balance->variant, measure, is_behind);
     g_autofree char *worst = rounded_words(matrix_rows[measure].unit, behind.worst);
     if (is_behind(balance->matrix, balance->matrix->calm, balance->variant, measure))
         g_ptr_array_add(balance->costs, g_strconcat(verb, " even without a fault", NULL));
     else if (behind.count > 0)
-        g_ptr_array_add(balance->costs, g_strdup_printf("%s in %u failure%s (%s %s)", verb, behind.count,
-                                                        plural_ending(behind.count), towards, worst));
+        g_ptr_array_add(balance->costs, g_strdup_printf("%s in %u failure%s (%s with %s)", verb, behind.count,
+                                                        plural_ending(behind.count), worst,
+                                                        matrix_set_name(balance->matrix, behind.worst_set)));
     else
         return false;
     return true;
@@ -140,10 +144,10 @@ static void availability_weigh(struct balance *balance)
     if (ahead > 0)
         g_ptr_array_add(balance->gains,
                         g_strdup_printf("had the best availability in %u failure%s", ahead, plural_ending(ahead)));
-    if (drawback_weigh(balance, MATRIX_AVAILABILITY, "was less available", "down to") || ahead > 0 ||
-        drawback_weigh(balance, MATRIX_STOP, "stopped longer", "up to"))
+    if (drawback_weigh(balance, MATRIX_AVAILABILITY, "was less available") || ahead > 0 ||
+        drawback_weigh(balance, MATRIX_STOP, "stopped longer"))
         return;
-    drawback_weigh(balance, MATRIX_SLOWEST, "had slower jobs", "up to");
+    drawback_weigh(balance, MATRIX_SLOWEST, "had slower jobs");
 }
 
 static void costs_weigh(struct balance *balance)
@@ -168,7 +172,7 @@ static char *balance_words(const struct fault_matrix *matrix, guint variant)
     verdicts_weigh(&balance);
     loss_weigh(&balance);
     availability_weigh(&balance);
-    drawback_weigh(&balance, MATRIX_DUPLICATED, "had more duplicates", "up to");
+    drawback_weigh(&balance, MATRIX_DUPLICATED, "had more duplicates");
     costs_weigh(&balance);
     g_ptr_array_set_size(costs, (gint)MIN(costs->len, COSTS_MAX));
     g_autofree char *good = names_words(gains, G_MAXUINT), *bad = names_words(costs, G_MAXUINT);

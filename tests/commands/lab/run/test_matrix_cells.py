@@ -112,7 +112,7 @@ def test_few_runs_rank_nothing(crashq, runs, decided):
     assert row["cells"][1]["availability"]["worse_than"] == ["active"] * decided and " in none" not in text
     assert bool(re.search("too few to rank .*the availability in 1 failure", text)) != decided
     assert bool(re.search("^Active .*had the best availability in 1 failure", text, re.M)) == decided
-    assert bool(re.search(r"^Passive-async .*was less available in 1 failure \(down to \d+ %\)", text, re.M)) == decided
+    assert bool(re.search(r"^Passive-async .*was less available in 1 failure \(\d+ % with machine-dies\)", text, re.M)) == decided
 
 
 def test_the_table_fits_120_columns_and_has_a_short_footer(crashq):
