@@ -169,6 +169,8 @@ static char *balance_words(const struct fault_matrix *matrix, guint variant)
     enum { COSTS_MAX = 3 };
     g_autoptr(GPtrArray) gains = g_ptr_array_new_with_free_func(g_free), costs = g_ptr_array_new_with_free_func(g_free);
     struct balance balance = {.matrix = matrix, .variant = variant, .gains = gains, .costs = costs};
+    if (matrix_unsupported_by(matrix, variant) != NULL)
+        g_ptr_array_add(costs, g_strconcat("does not exist in ", matrix_unsupported_by(matrix, variant), NULL));
     verdicts_weigh(&balance);
     loss_weigh(&balance);
     availability_weigh(&balance);

@@ -59,12 +59,29 @@ static void costs_add(struct page_table *table, const struct fault_matrix *matri
     }
 }
 
+/* An availability is a share of this time. The text is empty if no row states its window. */
+static char *windows_words(const struct fault_matrix *matrix)
+{
+    double shortest = NAN, longest = NAN;
+    for (guint set = 0; set < matrix->sets; set++) {
+        struct json_object *window = field(matrix_set(matrix, set), "window");
+        shortest = fmin(shortest, field_number(window, "until") - field_number(window, "from"));
+        longest = fmax(longest, field_number(window, "until") - field_number(window, "from"));
+    }
+    if (isnan(longest))
+        return g_strdup("");
+    g_autofree char *from = rounded_words(MEASURE_SECONDS, shortest), *to = rounded_words(MEASURE_SECONDS, longest);
+    return g_str_equal(from, to) ? g_strdup_printf(" Each row is measured for %s.", to)
+                                 : g_strdup_printf(" Rows are measured for %s to %s.", from, to);
+}
+
 static void grid_add(const struct subject *subject, const struct fault_matrix *matrix)
 {
     g_autoptr(GPtrArray) setup = field_texts(matrix->result, "shared_setup");
     g_autofree char *list = list_words(setup), *legend = matrix_legend(matrix), *further = matrix_further_words(matrix);
-    g_autofree char *caption = g_strconcat("Lost and duplicated messages, availability and latency",
-                                           setup->len > 0 ? ", with " : "", list, ".", NULL);
+    g_autofree char *windows = windows_words(matrix);
+    g_autofree char *caption =
+        g_strconcat("Loss, availability and latency", setup->len > 0 ? ", with " : "", list, ".", windows, NULL);
     struct page_table *table = report_table(subject->report, caption, "k:failure");
     table->whole = true;
     heads_add(table, matrix);
@@ -250,7 +267,7 @@ void generated_notes_add(const struct subject *subject)
                         field_text(field(generated, "unsupported"), unsupported->pdata[i]));
     if (designs->len > 1 && strstr(field_text(generated, "designs.active"), "dedupe") != NULL)
         report_labelled(subject->report, BLOCK_ANSWER, "note",
-                        "Only active gets the 'dedupe' below, which also removes the duplicates of a failover. To "
+                        "Only active gets the 'dedupe' that it needs, which also removes a failover's duplicates. To "
                         "compare duplicates fairly, add it to your consumers.");
     for (guint i = 0; i < designs->len; i++)
         report_labelled(subject->report, BLOCK_ANSWER, "design", "%s has %s", (char *)designs->pdata[i],

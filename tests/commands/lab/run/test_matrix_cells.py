@@ -135,6 +135,20 @@ def test_notes_beyond_the_footer_move_to_verbose(crashq):
     assert re.findall("^note +(.*)", crashq("report", "r", "--verbose").stdout, re.M)[:4] == ["One.", "Two.", "Three.", "Four."]
 
 
+def test_a_full_footer_keeps_the_setting_that_slows_a_design(crashq):
+    compare(crashq, system("30/s", {"prefetch": 1}, duration="4s", drain={"for": "1m"}, network={"latency": "12ms"}, **{
+        "fault-sets": {"crash": [{"at": "1s", "kill": "leader", "restart": "1s"}]}}), "passive,quorum", "crash")
+    result_edit(crashq, lambda result: result.update(mismatches=["One.", "Two."]))
+    assert "'prefetch'" in re.findall("^note +(.*)", crashq("report", "r").stdout, re.M)[0]
+
+
+def test_the_page_states_the_window_of_a_row(crashq):
+    compare(crashq, system(), "passive", "process-dies")
+    result_edit(crashq, lambda result: [row.update(window={"from": 5, "until": 35}) for row in result["matrix"]["fault_sets"]])
+    page = crashq("report", "r", "--as=html").stdout
+    assert "Each row is measured for 30 s." in page and page.count("Measured from 5 s to 35 s.") == 2
+
+
 def zones(crashq):
     cluster = {"nodes": 3, "zones": 3, "boot-time": "10s", "detector": {"timeout": "2s"}, "client-detector": {"timeout": "2s"}}
     sets = {"zone-dies": [{"at": "uniform(10s..15s)", "power-off": "zone a", "restart": "20s"}],
@@ -193,6 +207,7 @@ def test_every_format_marks_an_untested_cell_and_a_design_that_the_broker_lacks(
     reports = {form: crashq("report", "r", "--as", form).stdout for form in ("text", "markdown", "html", "latex", "junit", "csv")}
     assert "untested" in reports["csv"] and "unsupported_by,,rabbitmq-4.2," in reports.pop("csv")
     assert all("not tested" in output and "not in rabbitmq-4.2" in output for output in [*reports.values(), svg_text(crashq)])
+    assert re.search("^Active.* does not exist in rabbitmq-4.2", reports["text"], re.M)
     assert xml.fromstring(reports["junit"]).find(".//testcase[@name='active with slow-follower']/skipped") is not None
 
 
