@@ -114,14 +114,14 @@ static void verdict_add(const struct subject *subject, const struct fault_matrix
     guint cells = matrix->sets * matrix->variants, deciding = 0;
     enum outcome_kind verdict = result_outcome(matrix->result);
     g_autofree char *example = NULL;
-    for (guint i = 0; i < cells; i++) {
-        guint set = i / matrix->variants, variant = i % matrix->variants;
-        g_autofree char *name = matrix_cell_name(matrix, set, variant),
-                        *reason = matrix_cell_reason(matrix, set, variant);
-        report_case(subject->report, matrix_outcome(matrix, set, variant), reason, "%s", name);
-        if (matrix_outcome(matrix, set, variant) == verdict && deciding++ == 0)
-            example = g_strconcat(name, ": ", reason, NULL);
-    }
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; variant < matrix->variants; variant++) {
+            g_autofree char *name = matrix_cell_name(matrix, set, variant),
+                            *reason = matrix_cell_reason(matrix, set, variant);
+            report_case(subject->report, matrix_outcome(matrix, set, variant), reason, "%s", name);
+            if (matrix_outcome(matrix, set, variant) == verdict && deciding++ == 0)
+                example = g_strconcat(name, ": ", reason, NULL);
+        }
     if (verdict != OUTCOME_HELD && example != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u cells, %s%s", deciding, cells,
                         deciding > 1 ? "such as " : "", example);
@@ -135,20 +135,21 @@ static void gaps_add(struct report *report, const struct fault_matrix *matrix)
 {
     g_autoptr(GPtrArray) reasons = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
-    for (guint i = 0; i < matrix->sets * matrix->variants; i++) {
-        guint set = i / matrix->variants, variant = i % matrix->variants, at = reasons->len;
-        const char *untested = matrix_untested(matrix, set, variant);
-        bool unsupported =
-            field_member(field(matrix->result, "generated.unsupported"), matrix_variant(matrix, variant)) != NULL;
-        if (unsupported || (untested == NULL && matrix_outcome(matrix, set, variant) != OUTCOME_UNTESTED))
-            continue;
-        g_autofree char *reason = untested != NULL ? g_strdup(untested) : matrix_cell_reason(matrix, set, variant);
-        if (!g_ptr_array_find_with_equal_func(reasons, reason, g_str_equal, &at)) {
-            g_ptr_array_add(reasons, g_steal_pointer(&reason));
-            g_ptr_array_add(names, g_ptr_array_new_with_free_func(g_free));
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; variant < matrix->variants; variant++) {
+            guint at = reasons->len;
+            const char *untested = matrix_untested(matrix, set, variant);
+            bool unsupported =
+                field_member(field(matrix->result, "generated.unsupported"), matrix_variant(matrix, variant)) != NULL;
+            if (unsupported || (untested == NULL && matrix_outcome(matrix, set, variant) != OUTCOME_UNTESTED))
+                continue;
+            g_autofree char *reason = untested != NULL ? g_strdup(untested) : matrix_cell_reason(matrix, set, variant);
+            if (!g_ptr_array_find_with_equal_func(reasons, reason, g_str_equal, &at)) {
+                g_ptr_array_add(reasons, g_steal_pointer(&reason));
+                g_ptr_array_add(names, g_ptr_array_new_with_free_func(g_free));
+            }
+            g_ptr_array_add(names->pdata[at], matrix_cell_name(matrix, set, variant));
         }
-        g_ptr_array_add(names->pdata[at], matrix_cell_name(matrix, set, variant));
-    }
     for (guint i = 0; i < reasons->len; i++) {
         g_autofree char *list = list_words(names->pdata[i]), *text = g_strconcat(list, ": ", reasons->pdata[i], NULL);
         if (!report_says(report, text))
@@ -182,14 +183,14 @@ static void worst_cell_add(const struct subject *subject, const struct fault_mat
 {
     g_autofree char *command = NULL;
     double worst = 0;
-    for (guint i = 0; i < matrix->sets * matrix->variants; i++) {
-        guint set = i / matrix->variants, variant = i % matrix->variants;
-        if (cell_rank(matrix, set, variant) <= worst)
-            continue;
-        worst = cell_rank(matrix, set, variant);
-        g_free(command);
-        command = matrix_cell_command(subject, matrix, set, variant);
-    }
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; variant < matrix->variants; variant++) {
+            if (cell_rank(matrix, set, variant) <= worst)
+                continue;
+            worst = cell_rank(matrix, set, variant);
+            g_free(command);
+            command = matrix_cell_command(subject, matrix, set, variant);
+        }
     if (command != NULL)
         command_line_add(subject->report, "explain", command);
 }
@@ -198,19 +199,19 @@ static void worst_cell_add(const struct subject *subject, const struct fault_mat
  * failover that had to wait for a failure detector. */
 static void failover_cell_add(const struct subject *subject, const struct fault_matrix *matrix)
 {
-    for (guint i = 0; i < matrix->sets * matrix->variants; i++) {
-        guint set = i / matrix->variants, variant = i % matrix->variants;
-        double detection_s = field_number(matrix_point(matrix, set, variant), "reasons.failover.detection");
-        if (!(detection_s >= matrix_rows[MATRIX_STOP].minor))
-            continue;
-        g_autofree char *command = matrix_cell_command(subject, matrix, set, variant);
-        report_labelled(subject->report, BLOCK_ANSWER, "note",
-                        "Timeouts decide how long a failover takes, including the clients' defaults. To see which "
-                        "one, run that cell alone.")
-            ->detail = true;
-        command_line_add(subject->report, "failover", command)->detail = true;
-        return;
-    }
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; variant < matrix->variants; variant++) {
+            double detection_s = field_number(matrix_point(matrix, set, variant), "reasons.failover.detection");
+            if (!(detection_s >= matrix_rows[MATRIX_STOP].minor))
+                continue;
+            g_autofree char *command = matrix_cell_command(subject, matrix, set, variant);
+            report_labelled(subject->report, BLOCK_ANSWER, "note",
+                            "Timeouts decide how long a failover takes, including the clients' defaults. To see which "
+                            "one, run that cell alone.")
+                ->detail = true;
+            command_line_add(subject->report, "failover", command)->detail = true;
+            return;
+        }
 }
 
 static bool is_footer_note(const struct page_block *block)
