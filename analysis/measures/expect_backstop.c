@@ -247,11 +247,31 @@ static bool doubt_decides(const struct question *question, uint32_t queue, const
     return false;
 }
 
+/* A limit on single delays says how long a job may take, as a deadline does. */
+static bool waits_are_permitted(const struct question *question)
+{
+    struct measure slowest = measures_get(question->run, "jobs.time_to_success.max");
+    double longest_s = range_high(slowest.value, slowest.range);
+    for (uint32_t i = 0; i < question->scenario->expectation_count; i++) {
+        const struct scenario_expectation *other = &question->scenario->expectations[i];
+        bool limits_waits =
+            measure_own_name(other->path) == other->path &&
+            measure_is(other->path,
+                       "outage.delivery.longest_delay latency.delivery|completion.max jobs.time_to_success.max");
+        if (other->list == EXPECT_HARM ? longest_s <= harm_permitted(other, harm_kind_named("delivery_delay"))
+                                       : limits_waits && expectation_accepts(other, longest_s))
+            return true;
+    }
+    return false;
+}
+
 static void waiting_explain(const struct question *question, uint32_t queue)
 {
     double slowest_s = measures_get(question->run, "jobs.time_to_success.max").value;
     double wait_s = queue_value(question, queue, "outage.doubtful.waiting");
-    g_autofree char *wait = value_words(MEASURE_SECONDS, isfinite(slowest_s) ? fmin(wait_s, slowest_s) : wait_s);
+    if (measures_get(question->run, "jobs.open").value == 0) /* overlapping waits form one longer period */
+        wait_s = fmin(wait_s, slowest_s);
+    g_autofree char *wait = value_words(MEASURE_SECONDS, wait_s);
     g_string_printf(question->why, "jobs waited for up to %s behind busy workers or for a retry", wait);
     g_string_assign(question->advice, ". Say how long a job may take, for example with");
     double job_s = queue_value(question, WHOLE_RUN, "jobs.typical.working") +
@@ -288,7 +308,8 @@ static bool doubts_explain(const struct question *question)
         {"unconsumed", unconsumed_explain}, {"dead_lettered", dead_letters_explain}, {"waiting", waiting_explain}};
     uint32_t queue = own_queue(question);
     for (size_t i = 0; i < G_N_ELEMENTS(doubts); i++)
-        if (doubt_decides(question, queue, doubts[i].name)) {
+        if (doubt_decides(question, queue, doubts[i].name) &&
+            !(doubts[i].explain == waiting_explain && waits_are_permitted(question))) {
             doubts[i].explain(question, queue);
             return true;
         }

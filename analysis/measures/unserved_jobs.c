@@ -239,6 +239,15 @@ static struct time_span task_wait(const struct job_task *task, int64_t end_ns)
     return (struct time_span){start_ns, MAX(start_ns, end_ns - MAX(0, work_ns))};
 }
 
+/* The outage code already judges the wait for a confirm. */
+static bool is_doubtfully_long(const struct sorting *sorting, const struct job_task *task, struct time_span wait)
+{
+    uint32_t queue = task->branch->queue;
+    bool is_unpublished = !task->done && task->state == JOB_PUBLISHING;
+    return !is_unpublished && !has_deadline(sorting->jobs->scenario, sorting->job->source, queue) &&
+           span_ns(wait) - task->spent_ns[JOB_PUBLISHING] > sorting->jobs->queues[queue].patience_ns;
+}
+
 /* Returns false if the task has failed, but is excused. */
 static bool task_sort(struct sorting *sorting, const struct job_task *task)
 {
@@ -257,7 +266,7 @@ static bool task_sort(struct sorting *sorting, const struct job_task *task)
         failure_add(sorting, queue, failure_kind(sorting, task), wait);
     else if (end_ns - task->part->due_ns > deadline_ns(scenario, job->source))
         shortfall_add(sorting, queue, UNSERVED_WORK, wait);
-    else if (span_ns(wait) > sorting->jobs->queues[queue].patience_ns && !has_deadline(scenario, job->source, queue))
+    else if (is_doubtfully_long(sorting, task, wait))
         shortfall_add(sorting, queue, DOUBT_WAITING, wait);
     return true;
 }

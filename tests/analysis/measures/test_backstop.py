@@ -99,6 +99,11 @@ def test_an_outage_of_failed_publishes_that_is_cut_short_keeps_its_bound(crashq)
     assert outage["bounds"] == {"at_least": approx(outage["end"] - outage["start"]), "at_most": None}
 
 
+@pytest.mark.parametrize("limit, status", [("11m", PASS), ("1m", UNSURE)])
+def test_a_limit_on_single_jobs_settles_a_doubt_if_the_retries_meet_it(crashq, limit, status):
+    run(crashq, RETRY_WAIT, "--set", f"expect.delivery.max={limit}", status=status)
+
+
 def test_waits_during_an_outage_are_not_doubtful(crashq):
     result = run(crashq, system({"availability": "10%"}, faults=NODE_DOWN), status=PASS)
     assert result["availability"]["doubtful"]["waiting"] == approx(0, abs=0.001)

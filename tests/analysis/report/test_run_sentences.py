@@ -287,6 +287,10 @@ def failing_work(run, match):
     assert run.had(f"dependencies.db.longest_stop.{state}")
 
 
+def failing_jobs_in_a_row(run, _):
+    assert run.had("jobs.failed_attempts") and run.had("outage.work.stopped")
+
+
 def time_spent(run, match):
     for sample in "typical", "slowest":
         spent = {words: run.mean(f"jobs.{sample}.{state}") for words, state in STATES.items()}
@@ -424,6 +428,7 @@ TEMPLATES = {
     overloaded: r"(?:the system|queue \w+) is overloaded: it can finish only (?P<finished>[0-9.]+) of (?P<offered>[0-9.]+) jobs/s"
                 rf"(?:, so after about (?P<after>{TIME}) of this load, jobs wait for longer than (?P<deadline>{TIME}))?",
     failing_work: r"attempts failed or hung because dependency db was (?P<state>down|paused|saturated or slow)",
+    failing_jobs_in_a_row: r"attempts kept failing or hanging, and none succeeded",
     time_spent: r"typical jobs spent (?P<typical>.*); the slowest 1 % spent (?P<slowest>.*)",
     branch: r"the first late job waited for its slowest branch, queue (?P<queue>\w+)",
     bottleneck: rf"dependency db was (?:the bottleneck: it was )?saturated for (?P<time>{TIME})(?:, and (?P<share>{SHARE}) of its calls were wasted on "
