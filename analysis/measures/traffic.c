@@ -28,6 +28,7 @@ void traffic_clear(struct queue_traffic *traffic)
     availability_free(traffic->delivery);
     g_clear_pointer(&traffic->processing.waits, g_array_unref);
     g_clear_pointer(&traffic->work.list, g_array_unref);
+    g_clear_pointer(&traffic->work.downtime, g_array_unref);
     g_clear_pointer(&traffic->work.parts.list, g_array_unref);
     for (int side = 0; side < 2; side++) {
         g_clear_pointer(&traffic->serving.outages[side], g_array_unref);

@@ -15,6 +15,7 @@ void work_outages_join(const struct recorder *recorder, uint32_t queue, const GA
     work->list =
         recorder->failing_work != NULL ? g_array_copy(recorder->failing_work->queues[queue].stops) : periods_new();
     work->parts.list = g_array_copy(work->list);
+    work->downtime = g_array_append_vals(g_array_copy(work->list), outages->data, outages->len);
     unserved_periods_join(recorder, queue, UNSERVED_WORK, work->list, &work->parts.list);
     work->has_own = work->list->len > 0;
     if (standstills != NULL)
@@ -64,6 +65,7 @@ double measured_work_outage(const struct measured_run *run)
     return seconds(parts_ns[run->name]);
 }
 
+/* Unserved jobs count with their share, and not with their waits: one late job is no downtime for the others. */
 double measured_work_uptime(const struct measured_run *run)
 {
     if (isnan(measured_processing_outage(run)))
@@ -71,7 +73,7 @@ double measured_work_uptime(const struct measured_run *run)
     g_autoptr(GArray) outages = periods_new();
     struct queue_range queues = measured_queue_range(run);
     for (uint32_t queue = queues.first; queue < queues.end; queue++) {
-        const GArray *own = run->recorder->traffic[queue].work.list;
+        const GArray *own = run->recorder->traffic[queue].work.downtime;
         g_array_append_vals(outages, own->data, own->len);
     }
     periods_unite(outages);

@@ -55,6 +55,14 @@ def test_availability_is_at_most_the_share_of_served_jobs(crashq, percent):
     assert result["expectations"][0]["actual"] == approx(served)
 
 
+def test_one_late_job_is_no_downtime_for_the_others(crashq):
+    slow = {"queue": "q", "messages": 1, "every": "1s", "job": {"service": "30s"}}
+    scenario = system({}, {"count": 4, "prefetch": 1}, measures={"deadline": "2s"})
+    scenario["producers"]["slow"] = slow
+    result = run(crashq, scenario, status=PASS)
+    assert 0.99 < result["queues"]["q"]["availability"]["work"]["uptime"] < 1
+
+
 def test_a_small_producer_group_is_not_hidden_by_a_large_one(crashq):
     scenario = system({"availability": "99%"}, queues={"q": {}, "mail": {}})
     scenario["producers"] = {"web": {"queue": "q", "rate": "200/s"}, "cron": {"queue": "mail", "every": "50s"}}
