@@ -164,6 +164,10 @@ def fix(hunt, match):
         assert hunt.run("s.yaml", "--seed", cause["first"], *shlex.split(match["arguments"]))["verdict"] == "held"
 
 
+def overloaded(hunt, match):
+    assert any(run["jobs"]["load"] >= 1 or run["jobs"]["overload"] for run in hunt.runs)
+
+
 def heading(hunt, _):
     assert hunt.result["causes"]
 
@@ -171,6 +175,7 @@ def heading(hunt, _):
 TEMPLATES = {
     failures: rf"{SHARE} failed(?:: (?P<causes>.*))?",
     never_occurred: r"the fault '(?P<fault>\S+)' never occurred\. 'crashq run' shows why",
+    overloaded: r"the steady load of queue q .* % of its capacity, so '.*' was not tested\..*",
     harm: rf"(?P<harm>{'|'.join(HARMS)}) in {SHARE}",
     forgotten: rf"confirmed messages were forgotten, but reached a worker, in {SHARE}",
     only_tested: rf"only {SHARE} tested all guarantees and expectations",
