@@ -59,7 +59,7 @@ fault-sets:
     prepare: [{at: 0.2T, stall: $stallable, for: 1.5T}]
     faults: [{at: uniform(0.4T..0.45T), kill: $replicas, in-turn: true, disk: wipe, restart: 0.02T}]
   zone-dies:
-    description: the leader's loses power
+    description: its nodes lose power
     faults: [{at: uniform(0.4T..0.6T), power-off: $zone, restart: 1T}]
   zone-isolated:
     description: "partition: zone alone"

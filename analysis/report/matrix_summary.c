@@ -105,15 +105,23 @@ static void loss_weigh(struct balance *balance)
     const struct fault_matrix *matrix = balance->matrix;
     struct tally lost = tally_of(matrix, balance->variant, MATRIX_LOST, loses);
     bool when_calm = loses(matrix, matrix->calm, balance->variant, MATRIX_LOST);
-    guint tested = 0, failures = failure_count(matrix);
-    for (guint set = 0; set < matrix->sets; set++)
+    guint tested = 0, forgot = 0, failures = failure_count(matrix);
+    for (guint set = 0; set < matrix->sets; set++) {
         tested += is_tested_failure(matrix, set, balance->variant);
+        forgot += loses(matrix, set, balance->variant, MATRIX_FORGOTTEN) ||
+                  loses(matrix, set, balance->variant, MATRIX_ERASED);
+    }
     g_autofree char *most = rounded_words(MEASURE_COUNT, lost.worst);
     if (when_calm)
         g_ptr_array_add(balance->costs, g_strdup("lost messages even without a fault"));
     else if (lost.count > 0)
-        g_ptr_array_add(balance->costs, g_strdup_printf("lost messages in %u of %u failure%s (up to %s)", lost.count,
-                                                        failures, plural_ending(failures), most));
+        g_ptr_array_add(balance->costs,
+                        g_strdup_printf("lost messages in %u of %u failure%s (%s with %s)", lost.count, failures,
+                                        plural_ending(failures), most, matrix_set_name(matrix, lost.worst_set)));
+    else if (forgot > 0)
+        g_ptr_array_add(balance->costs,
+                        g_strdup_printf("forgot confirmed messages in %u failure%s, although workers had them", forgot,
+                                        plural_ending(forgot)));
     else if (tested == failures)
         g_ptr_array_add(balance->gains, g_strdup("lost nothing"));
     else if (tested > 0)

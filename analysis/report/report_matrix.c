@@ -267,9 +267,10 @@ void generated_notes_add(const struct subject *subject)
                         "%s cannot run: %s", (char *)unsupported->pdata[i],
                         field_text(field(generated, "unsupported"), unsupported->pdata[i]));
     if (designs->len > 1 && strstr(field_text(generated, "designs.active"), "dedupe") != NULL)
-        report_labelled(subject->report, BLOCK_ANSWER, "note",
-                        "Only active gets the 'dedupe' that it needs, which also removes a failover's duplicates. To "
-                        "compare duplicates fairly, add it to your consumers.");
+        report_labelled(
+            subject->report, BLOCK_ANSWER, "note",
+            "Only active gets the shared 'dedupe' that it needs, which also removes a failover's duplicates. To "
+            "compare duplicates fairly, give it to your consumers.");
     for (guint i = 0; i < designs->len; i++)
         report_labelled(subject->report, BLOCK_ANSWER, "design", "%s has %s", (char *)designs->pdata[i],
                         field_text(field(generated, "designs"), designs->pdata[i]));

@@ -22,6 +22,8 @@ const struct matrix_measure_row matrix_rows[MATRIX_MEASURES] = {
     {"divergent", "missing from a replica", "system.divergent_messages", MEASURE_COUNT, 1},
     {"availability", "availability", "availability.publish.uptime", MEASURE_SHARE, 0.01},
     {"slowest", "slowest job", "jobs.time_to_success.max", MEASURE_SECONDS, 1},
+    {"forgotten", "forgotten", "messages.forgotten", MEASURE_COUNT, 0},
+    {"erased", "erased after processing", "messages.erased", MEASURE_COUNT, 0},
 };
 
 const enum matrix_measure matrix_shown[MATRIX_SHOWN] = {MATRIX_LOST, MATRIX_DUPLICATED, MATRIX_AVAILABILITY,

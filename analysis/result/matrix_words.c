@@ -112,7 +112,9 @@ static char *failure_words(struct json_object *point, struct json_object *expect
         return g_strdup_printf("%s, got %s", written, field_text(expectation, "got"));
     g_autofree char *got = actual.centre == 0 ? g_strdup("0") : matrix_number_words(point, unit, actual);
     g_autofree char *wanted = unspaced("", value_words_precise(unit, limit));
-    return g_strdup_printf("%.*s %s %c %s", (int)strcspn(written, " :"), written, got,
+    bool counts_erased = g_str_equal(field_text(expectation, "measure"), "messages.lost") &&
+                         field_number(point, "harm.erased.hits") > 0; /* unlike the cell's number */
+    return g_strdup_printf("%.*s%s %s %c %s", (int)strcspn(written, " :"), written, counts_erased ? "+erased" : "", got,
                            actual.centre > limit ? '>' : '<', wanted);
 }
 
@@ -174,7 +176,8 @@ char *matrix_legend(const struct fault_matrix *matrix)
     }
     return g_strdup_printf(
         "Means of %.0f run%s%s. avail: the worse of publishing and delivery. slowest: the slowest job.%s", runs,
-        plural_ending(runs), of_one_run && runs > 1 ? " (FAIL: one)" : "", stalls ? " *With a backlog." : "");
+        plural_ending(runs), of_one_run && runs > 1 ? ", but a FAIL is one run" : "",
+        stalls ? " *With a backlog." : "");
 }
 
 static double amount_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
@@ -216,16 +219,17 @@ static char *peaks_words(const struct fault_matrix *matrix, enum matrix_measure 
     return g_string_free(text, FALSE);
 }
 
-/* A job that was dropped or never finished matters even if all variants share it. */
+/* A message that the broker forgot, dropped or never finished matters even if all variants share it. */
 char *matrix_further_words(const struct fault_matrix *matrix)
 {
-    static const enum matrix_measure further[] = {MATRIX_DROPPED, MATRIX_UNFINISHED, MATRIX_FAILED, MATRIX_REORDERED,
+    enum { ALWAYS_SHOWN = 4 };
+    static const enum matrix_measure further[] = {MATRIX_FORGOTTEN,  MATRIX_ERASED, MATRIX_DROPPED,
+                                                  MATRIX_UNFINISHED, MATRIX_FAILED, MATRIX_REORDERED,
                                                   MATRIX_DIVERGENT};
     GString *text = g_string_new(NULL);
     for (size_t i = 0; i < G_N_ELEMENTS(further); i++) {
         g_autofree char *peaks = peaks_words(matrix, further[i]);
-        bool always = further[i] == MATRIX_DROPPED || further[i] == MATRIX_UNFINISHED;
-        if (*peaks != '\0' && (always || variants_differ(matrix, further[i])))
+        if (*peaks != '\0' && (i < ALWAYS_SHOWN || variants_differ(matrix, further[i])))
             g_string_append_printf(text, "%s%s: %s", text->len > 0 ? "; " : "At worst, ", matrix_rows[further[i]].words,
                                    peaks);
     }

@@ -38,7 +38,7 @@ def test_only_significant_differences_are_claimed(crashq):
     assert cells(crashq)["passive-sync", "power"]["publish_stop"]["worse_than"] == ["active"]
     assert cells(crashq)["passive-sync", "none"]["confirm_median"]["worse_than"][:2] == ["active", "passive-async"]
     assert cells(crashq)["passive-async", "none"]["confirm_median"]["worse_than"] == []
-    assert re.search(r"^Passive-async .*confirmed fastest, but lost messages in . of 2 failures \(up to [\d.]+\)", text, re.M)
+    assert re.search(r"^Passive-async .*confirmed fastest, but lost messages in . of 2 failures \([\d.]+ with \S+\)", text, re.M)
     assert "confirmed more slowly" not in compare(crashq, system(), "all", "crash", "--runs=2").stdout
 
 
@@ -58,7 +58,7 @@ def test_the_backup_of_a_pair_takes_over_only_if_the_user_allows_it(crashq):
 
 def test_active_gets_no_credit_for_a_dedupe_that_the_others_lack(crashq):
     scenario = system(consumers={"worker": {"queue": "orders", "count": 8, "prefetch": 1, "service": "200ms"}})
-    assert "Only active gets the 'dedupe'" in compare(crashq, scenario, "active,passive", "crash").stdout
+    assert "Only active gets the shared 'dedupe'" in compare(crashq, scenario, "active,passive", "crash").stdout
     active, passive = (cells(crashq)[name, "crash"]["duplicated"] for name in ("active", "passive-sync"))
     assert passive["blamed"] > 3 + active["blamed"] and passive["worse_than"] == []
     scenario["variants"] = {"shared": {"consumers.worker.dedupe.shared": True}, "plain": {}}

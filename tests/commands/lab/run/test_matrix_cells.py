@@ -121,7 +121,7 @@ def test_the_table_fits_120_columns_and_has_a_short_footer(crashq):
     table, footer = text[text.index("\nfailure"):].split("\nMeans")
     assert table.count("\nfailure") == 1 and max(map(len, table.splitlines())) <= 120
     assert len([line for line in footer.splitlines() if line and line.split()[0] not in ("explain", "next", "written")]) <= 4
-    assert re.search(r"^At worst, reordered: active \d+.*; missing from a replica: active \d+\.$", footer, re.M)
+    assert re.search(r"^At worst, .*reordered: active \d+.*; missing from a replica: active \d+\.$", footer, re.M)
     for (design, name), cell in shown(crashq).items():
         line = re.search(f"^{'no fault' if name == 'none' else name}[* ].*", table, re.M)[0]
         assert line.split("|")[1 + crashq.result("r")["matrix"]["variants"].index(design)].split() == cell.numbers
