@@ -304,6 +304,11 @@ static void hunt_print(const struct hunt *hunt, const char *json, double runs_pe
             ->detail = true;
     if (hunt->for_ns > 0)
         report_labelled(report, BLOCK_TEXT, "repeat", "with --runs %" G_GUINT64_FORMAT " instead of --for", hunt->runs);
+    if (hunt_ends_early(hunt))
+        report_labelled(report, BLOCK_TEXT, "note",
+                        "The search ended early, because every seed failed in the same way. To look for rarer causes, "
+                        "add --resume --runs %" G_GUINT64_FORMAT ".",
+                        request->seeds.runs);
     written_add(report, hunt);
     for (guint i = 0; i < hunt->groups->len; i++)
         finding_add(report, hunt, &g_array_index(hunt->groups, struct group, i));
@@ -457,8 +462,7 @@ static int hunt_swarm(const struct hunt_options *options, const struct swarm *sw
                         .swarm = swarm,
                         .from = request_seed(request, sample)};
     g_autofree char *fixed = tree_inline(swarm->fixed), *drawn = scenario_explain(sample, 0);
-    g_autofree char *subject =
-        g_strdup_printf("swarm %" G_GUINT64_FORMAT " %s%s", hunt.check_every, fixed, drawn);
+    g_autofree char *subject = g_strdup_printf("swarm %" G_GUINT64_FORMAT " %s%s", hunt.check_every, fixed, drawn);
     scenario_free(sample);
     return hunt_start(&hunt, subject);
 }
@@ -583,6 +587,7 @@ static const char about[] =
     "Runs the scenario with many seeds, and groups the failures by cause. A cause is the failed property or\n"
     "expectation, together with the type of the last fault before it. Prints how many seeds failed for each cause,\n"
     "and reduces the first to a short scenario, like 'crashq shrink --keep-design'.\n"
+    "Without --runs or --for, the search ends after 30 seeds if they all fail for the same cause.\n"
     "To add random faults, use 'faults: [{chaos: {}}]'.\n"
     "\n"
     "With --swarm, each seed also randomizes the faults and keys that FILE omits: crashq hunt --swarm --for 60s\n"

@@ -106,6 +106,11 @@ void hunt_mismatches_find(struct hunt *hunt);
 
 /* ---- hunt_search.c ---- */
 
+/* If so many seeds all fail for one cause, other causes together have a share below 10 %, with 95 % confidence. */
+#define HUNT_ALIKE_SEEDS 30
+
+/* Whether that has happened, and the user has left the length of the search to crashq. */
+bool hunt_ends_early(const struct hunt *hunt);
 /* Runs the seeds that are left, and writes the state. Returns EXIT_HELD, or the status of a printed error. */
 int hunt_search(struct hunt *hunt);
 /* Runs and writes only the shard that --shard names. Returns the exit status. */

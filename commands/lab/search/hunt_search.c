@@ -496,14 +496,29 @@ static int search_begin(struct hunt *hunt, struct runner *runner)
     return request->shards.slurm ? runner_gather(runner, &study, hunt->directory) : EXIT_HELD;
 }
 
+static bool has_fixed_length(const struct hunt *hunt)
+{
+    return hunt->request->seeds.runs_given || hunt->for_ns > 0 || hunt->request->shards.slurm;
+}
+
+bool hunt_ends_early(const struct hunt *hunt)
+{
+    if (has_fixed_length(hunt) || hunt->runs < HUNT_ALIKE_SEEDS || hunt->runs >= hunt->request->seeds.runs ||
+        hunt->groups->len != 1)
+        return false;
+    const struct group *group = &g_array_index(hunt->groups, struct group, 0);
+    return group->seeds == hunt->runs && hunt_cause_outcome(group->cause) == OUTCOME_FAILED;
+}
+
 /* The first seed always runs, so no hunt is empty. False: an error was printed. */
 static bool rounds_run(struct hunt *hunt, guint64 wanted, struct runner *runner)
 {
     struct search search = {.hunt = hunt};
     gint64 written_us = g_get_monotonic_time();
     runner->expected = wanted == RUNNER_ENDLESS ? wanted : MAX(wanted, hunt->runs) - hunt->runs;
-    while (hunt->runs < wanted) {
-        struct work round = round_begin(&search, wanted);
+    while (hunt->runs < wanted && !hunt_ends_early(hunt)) {
+        bool may_end_early = !has_fixed_length(hunt) && hunt->runs < HUNT_ALIKE_SEEDS;
+        struct work round = round_begin(&search, may_end_early ? MIN(wanted, HUNT_ALIKE_SEEDS) : wanted);
         round.certain = runner->done == 0;
         if (runner_run(runner, &round) < round.tasks || search.found)
             break;
