@@ -3,7 +3,9 @@
  *
  * A queue forgets its empty start as fast as it forgets any other state. So one long pilot run measures the
  * autocorrelation time of the end-to-end latency. After four such times, a busy queue is within about 1 % of its mean
- * length. A short pilot run can miss the long busy periods and underestimate that time, so it must cover hundreds. */
+ * length. A short pilot run can miss the long busy periods and underestimate that time, so it must cover hundreds.
+ *
+ * All episodes wait for the pilot run, which uses one core. So a system with many messages first gets a short one. */
 #include "commands/study/horizon/internal.h"
 
 #include <math.h>
@@ -11,6 +13,7 @@
 #include "analysis/measures/timeline.h"
 
 enum { PILOT_ROWS = 1000, PILOT_SETTLES = 20, PILOT_MESSAGES = 1000 };
+enum { SHORT_PILOT_SETTLES = 2, SHORT_PILOT_MESSAGES = 50000 };
 enum { TIMES_TO_FORGET = 4, TIMES_WANTED = 250, TIMES_NEEDED = 15 }; /* in autocorrelation times */
 #define RIPPLE 0.05 /* a smaller variation of the latency does not matter, however slow it is */
 
@@ -62,8 +65,9 @@ static struct pilot pilot_run(const struct design *design, guint64 seed, double 
     scenario->window_ns = scenario->duration_ns / PILOT_ROWS;
     struct world_shape *shape = shape_new(scenario, SHAPE_RUN);
     struct recorder *recorder = recorder_new(scenario, shape->node_count, shape->client_count);
-    struct simulator *sim =
-        engine_begin(shape, &(struct simulator_options){.seed = seed, .sink = recorder_sink, .sink_context = recorder});
+    struct simulator_options options = {
+        .seed = seed, .sink = recorder_sink, .sink_context = recorder, .only_measures = true};
+    struct simulator *sim = engine_begin(shape, &options);
     struct engine_end end =
         engine_continue(sim, (struct engine_limits){.events = G_MAXUINT64, .last_ns = NS_NEVER, .may_cut = true});
     if (!end.limited && end.failure == NULL) {
@@ -79,15 +83,36 @@ static struct pilot pilot_run(const struct design *design, guint64 seed, double 
     return pilot;
 }
 
+static double mixing_time_s(const struct design *design, struct pilot pilot)
+{
+    return TIMES_TO_FORGET * pilot.correlation_s + fmax(0, pilot.latency_s - design->delay_s);
+}
+
+/* The run must cover hundreds of latencies too, because slow jobs would not even finish in it. */
+static bool short_pilot_decides(struct design *design, guint64 seed, double usual_s)
+{
+    double length_s = fmax(SHORT_PILOT_SETTLES * design->model.settle_s, SHORT_PILOT_MESSAGES / design->rate);
+    if (length_s > usual_s / 2)
+        return false;
+    struct pilot pilot = pilot_run(design, seed, length_s);
+    if (pilot.latency_s == 0 || length_s < TIMES_WANTED * fmax(pilot.correlation_s, pilot.latency_s))
+        return false;
+    design->mixing_s = mixing_time_s(design, pilot);
+    return true;
+}
+
 void steady_state_find(struct design *design, guint64 seed)
 {
     double length_s = fmax(PILOT_SETTLES * design->model.settle_s, PILOT_MESSAGES / design->rate);
     double longest_s = fmax(length_s, OUTAGE_MESSAGES_MAX / design->rate);
+    guint64 pilot_seed = seed >> 32 ^ (guint32)seed;
     design->overloaded = consumers_reserve(design->scenario, &(struct episode){0}, 0) < 0;
+    if (!design->overloaded && short_pilot_decides(design, pilot_seed, length_s))
+        return;
     while (!design->overloaded) {
-        struct pilot pilot = pilot_run(design, seed >> 32 ^ (guint32)seed, length_s);
+        struct pilot pilot = pilot_run(design, pilot_seed, length_s);
         if (length_s >= (length_s < longest_s ? TIMES_WANTED : TIMES_NEEDED) * pilot.correlation_s) {
-            design->mixing_s = TIMES_TO_FORGET * pilot.correlation_s + fmax(0, pilot.latency_s - design->delay_s);
+            design->mixing_s = mixing_time_s(design, pilot);
             return;
         }
         design->overloaded = length_s == longest_s;
