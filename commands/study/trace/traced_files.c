@@ -1,5 +1,6 @@
 /* Completes the files of a run with the trace excerpts of its report, so that every later release can show them. Each
- * excerpt takes one rerun, because only the finished run tells which message to follow. */
+ * excerpt takes a rerun, because only the finished run tells which message to follow, and the oracle follows one at a
+ * time. loss_split.h and message_family.h can each add another. */
 #include "commands/study/trace/trace.h"
 
 #include "commands/cli/cli.h"
