@@ -42,17 +42,17 @@ static void remainder_prove(struct remainder *left, const char *file)
     g_autoptr(GPtrArray) notes = NULL;
     struct tree_node *tree = audit_case_tree(left->figure->source);
     left->scenario = scenario_load_tree(file, tree, NULL, &notes);
-    tree_free(tree);
     struct world_shape *shape = shape_new(left->scenario, SHAPE_RUN);
     gint64 cut_ns;
     struct run_result *run = run_one(shape, left->figure->seed, TRUE, &cut_ns);
     if (run != NULL) {
-        struct trials trials = {.scenario = left->scenario, .left = REPETITIONS_MAX * run->totals.events};
+        struct trials trials = {left->scenario, tree, .left = REPETITIONS_MAX * run->totals.events};
         left->proof = timeout_prove(&trials, run, NULL, OF_BOTH_SIDES);
         trials_clear(&trials);
         run_result_free(run);
     }
     shape_free(shape);
+    tree_free(tree);
 }
 
 bool remaining_outages_prove(struct audit *audit)

@@ -110,6 +110,7 @@ static bool fix_seek(struct hunt *hunt)
         struct trials trials = {scenario, scenario->source,
                                 .runner = runner_new(hunt->request->jobs, hunt->request->output.quiet)};
         experiment_judge(failed);
+        trials_budget(&trials, failed);
         hunt->fix = fix_find(&trials, failed, &(struct seed_counts){hunt->from, hunt->runs, hunt_failures(hunt)});
         trials_clear(&trials);
     }

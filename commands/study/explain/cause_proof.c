@@ -9,7 +9,7 @@
  *   4. If each of the rest brings it back, try each as the only fault, because it can need one that was put back.
  *
  * One repetition answers for all harms that are settled when it stops. The searches for a timeout and a limit follow,
- * because they share the budget of a long run (trials.h) and matter less. */
+ * because they share the budget (trials.h) and matter less. */
 #include "commands/study/explain/cause_proof.h"
 
 #include <math.h>
@@ -25,9 +25,7 @@
 
 enum {
     REPETITIONS_MAX = 32,
-    SINGLES_MAX = 6,        /* suspects of step 2 */
-    EVENTS_LEAST = 2000000, /* the repetitions may always have this many events, */
-    EVENTS_PER_EVENT = 4,   /* or this many for each event of a single run */
+    SINGLES_MAX = 6, /* suspects of step 2 */
 };
 #define BUSY_SATURATED 0.95
 
@@ -139,7 +137,7 @@ static int64_t outages_end_ns(const struct inquiry *inquiry)
 }
 
 /* NULL: the resource takes no time anyway, or the trial gave no answer. */
-static struct run_result *repetition_run(const struct inquiry *inquiry, const struct repetition *repetition)
+static const struct run_result *repetition_run(const struct inquiry *inquiry, const struct repetition *repetition)
 {
     const struct proof *proof = inquiry->proof;
     g_autoptr(GArray) occurrences = g_array_copy(proof->occurrences);
@@ -198,7 +196,7 @@ static const struct repetition *repetition_get(struct inquiry *inquiry, enum res
                               .resource = resource,
                               .pace = pace,
                               .until_ns = MAX(repetition_end_ns(inquiry), needed_ns)};
-    struct run_result *result = proof->repetitions < REPETITIONS_MAX ? repetition_run(inquiry, &made) : NULL;
+    const struct run_result *result = proof->repetitions < REPETITIONS_MAX ? repetition_run(inquiry, &made) : NULL;
     if (result == NULL)
         return NULL;
     proof->repetitions++;
@@ -214,7 +212,6 @@ static const struct repetition *repetition_get(struct inquiry *inquiry, enum res
         if (harm_is_period(each))
             made.reaches[i] = harm_reach_in(each, scenario, result);
     }
-    run_result_free(result);
     g_array_append_val(inquiry->repetitions, made);
     return &g_array_index(inquiry->repetitions, struct repetition, inquiry->repetitions->len - 1);
 }
@@ -446,13 +443,6 @@ static void harm_prove(struct inquiry *inquiry, guint index)
     g_array_sort(harm->faults, index_order);
 }
 
-/* For each search. */
-static guint64 events_allowed(const struct experiment *experiment)
-{
-    guint64 single = EVENTS_PER_EVENT * experiment->explanation->proof->run->totals.events;
-    return MAX(experiment->results->len == 1 ? single : experiment_events(experiment) / SPARE_SHARE, EVENTS_LEAST);
-}
-
 static void loss_explain(struct trials *trials, struct proof *proof)
 {
     if (proof->loss.kind != LOSS_UNKNOWN)
@@ -461,7 +451,7 @@ static void loss_explain(struct trials *trials, struct proof *proof)
     if (lost == NULL)
         lost = measures_witness(proof->run->measures, "messages.lost_total");
     guint64 events = properties_any(proof->run->breached) ? proof->run->totals.events : 0; /* of its repetition */
-    if (lost == NULL || (events > 0 && !trials_afford(trials, (double)events)))
+    if (lost == NULL || (events > 0 && trials->multiple > 0 && !trials_afford(trials, (double)events)))
         return;
     proof->loss = loss_event_find(trials->shape, proof->run, &lost->message);
     trials_charge(trials, events);
@@ -470,7 +460,6 @@ static void loss_explain(struct trials *trials, struct proof *proof)
 void experiment_explain_loss(struct experiment *experiment)
 {
     struct explanation *explanation = explanation_open(experiment);
-    trials_allow(&explanation->trials, G_MAXUINT64);
     if (explanation->proof != NULL)
         loss_explain(&explanation->trials, explanation->proof);
 }
@@ -520,6 +509,17 @@ static bool outage_explains_itself(const struct inquiry *inquiry)
            (multiple == 1 && (saturated || longest->finding == FINDING_OBSERVED));
 }
 
+static void waits_explain(const struct inquiry *inquiry)
+{
+    struct proof *proof = inquiry->proof;
+    bool waits = false; /* an overload has nothing to do with timeouts */
+    for (guint i = 0; i < proof->harms->len; i++)
+        waits |= harm_is_period(harm_at(inquiry, i)) && harm_at(inquiry, i)->finding != FINDING_NO_FAULT;
+    if (waits)
+        proof->timeout = timeout_prove(inquiry->trials, proof->run, NULL, OF_BOTH_SIDES);
+    experiment_find_limit(inquiry->experiment);
+}
+
 void experiment_prove(struct experiment *experiment)
 {
     if (scenario_is_real(experiment->scenario)) /* it would cost many runs, and each omitted fault changes all times */
@@ -535,20 +535,13 @@ void experiment_prove(struct experiment *experiment)
     g_autofree bool *omitted = g_new0(bool, proof->occurrences->len + 1);
     struct inquiry inquiry = {
         .experiment = experiment, .proof = proof, .repetitions = repetitions, .trials = trials, .omitted = omitted};
-    trials_allow(trials, events_allowed(experiment));
     harms_prove(&inquiry);
     forks_clear(&trials->forks);
     if (loss_is_worth_a_run(experiment, proof))
         loss_explain(trials, proof);
-    if (outage_explains_itself(&inquiry))
-        return;
-    bool waits = false; /* an overload has nothing to do with timeouts */
-    for (guint i = 0; i < proof->harms->len; i++)
-        waits |= harm_is_period(harm_at(&inquiry, i)) && harm_at(&inquiry, i)->finding != FINDING_NO_FAULT;
-    trials_allow(trials, events_allowed(experiment));
-    if (waits)
-        proof->timeout = timeout_prove(trials, proof->run, NULL, OF_BOTH_SIDES);
-    experiment_find_limit(experiment);
+    if (!outage_explains_itself(&inquiry))
+        waits_explain(&inquiry);
+    proof->cut_short = trials->multiple > 0 && trials->cut_short;
 }
 
 void proof_free(struct proof *proof)

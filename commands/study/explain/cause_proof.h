@@ -58,6 +58,7 @@ struct proof {
     GArray *harms;       /* struct harm: the late jobs, the largest of each kind, then the others by kind and size */
     guint repetitions;
     guint64 events;                /* of all repetitions */
+    bool cut_short;                /* a strict budget has prevented a trial */
     struct timeout_proof *timeout; /* or NULL */
     struct loss_event loss;        /* of the first lost message; see experiment_explain_loss() */
 };

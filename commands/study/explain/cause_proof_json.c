@@ -173,7 +173,7 @@ void proof_json(struct json *json, const struct experiment *experiment)
     json_unsigned(json, "seed", proof->run->seed);
     json_unsigned(json, "repetitions", proof->repetitions);
     json_unsigned(json, "events", proof->events);
-    if (experiment->explanation->trials.multiple > 0 && experiment->explanation->trials.cut_short)
+    if (experiment->explanation->proof->cut_short)
         json_bool(json, "cut_short", true);
     if (cli_interrupted() && proof->harms->len > 0)
         json_bool(json, "interrupted", true);

@@ -96,15 +96,14 @@ static void suspect_test(struct suspect suspect, guint cost)
     struct trials *trials = &explanation->trials;
     int64_t own_ns = setting_ns(trials->scenario, cost), tried_ns = cost == COST_CLAIM ? own_ns / CLAIM_SHORTENED : 0;
     g_auto(GStrv) sets = probing_sets(trials, cost, tried_ns);
-    trials_allow(trials, G_MAXUINT64);
-    struct run_result *rerun = trial_measure(trials, (struct trial_spec){.like = suspect.run, .sets = sets});
+    const struct run_result *rerun =
+        trial_measure(trials, (struct trial_spec){.like = suspect.run, .sets = sets, .required = true});
     if (rerun == NULL)
         return;
     double without = result_value(rerun, score_rows[costs[cost].row].path);
     if (without < REMAINING * suspect.value)
         explanation->design_costs[cost] =
             (struct design_cost){true, suspect.run->seed, own_ns, tried_ns, suspect.value, without};
-    run_result_free(rerun);
 }
 
 static struct suspect variant_suspect(const GPtrArray *experiments, const char *variant, guint cost)

@@ -16,8 +16,7 @@
 #include "sim/scenario/value.h"
 
 enum {
-    EVENTS_MOST = 3 * LONG_RUN_EVENTS, /* of a search, in addition to as many as its command had */
-    FRESH_EVENTS = 600000,             /* for the fresh seeds of one plan, within the next two */
+    FRESH_EVENTS = 600000, /* for the fresh seeds of one plan, within the next two */
     FRESH_LEAST = 4,
     FRESH_USUAL = 20,
     FRESH_MAX = 1000, /* for a rare failure */
@@ -46,6 +45,7 @@ struct search {
     struct fix *fix;
     GArray *known; /* guint64: seeds that failed, with the scenario or with a plan */
     guint64 fresh_seed, fresh_count;
+    bool out_of_budget;
 
     struct symptoms witness;
     struct step {
@@ -186,6 +186,7 @@ static bool plan_confirm(struct search *search, GPtrArray *plan)
     g_autoptr(GPtrArray) runs = g_ptr_array_new();
     struct confirmation all = {search, plan, sets, list, .runs = runs};
     bool complete = trials_judge(search->trials, list, confirmation_judge, &all);
+    search->out_of_budget |= !complete && !all.refuted;
     if (!complete && !all.refuted && search->fix->plan == NULL)
         search->fix->unconfirmed = g_ptr_array_ref(plan);
     bool holds = complete && trials_status(all.changed, runs) == EXIT_HELD;
@@ -237,7 +238,7 @@ static bool screening_judge(void *context, guint index, struct experiment *chang
 
 static bool search_has_ended(const struct search *search)
 {
-    return search->fix->plan != NULL || search->trials->cut_short || cli_interrupted();
+    return search->fix->plan != NULL || search->out_of_budget || cli_interrupted();
 }
 
 static void plans_try(struct search *search, const GPtrArray *plans)
@@ -251,7 +252,7 @@ static void plans_try(struct search *search, const GPtrArray *plans)
         for (guint i = all.first = all.next; i < plans->len; i++)
             trial_add(list, search, search->witness.run->seed, sets->pdata[i], 1);
         all.passed = false;
-        trials_judge(search->trials, list, screening_judge, &all);
+        search->out_of_budget = !trials_judge(search->trials, list, screening_judge, &all) && !all.passed;
         if (all.passed)
             plan_confirm(search, plans->pdata[all.next - 1]);
     }
@@ -336,13 +337,6 @@ static void rounds_run(struct search *search)
 
 /* ---- the search ---- */
 
-/* A heartbeat is no event, but takes about half as long. So an idle system can afford only this share of the events. */
-static guint64 events_affordable(const struct run_result *first, double events)
-{
-    double own = (double)MAX(first->totals.events, 1);
-    return (guint64)(events * own / (own + (double)first->totals.heartbeats / 2));
-}
-
 /* A failure that occurs in one of n runs is likely to show in 3 n fresh ones. */
 static guint64 fresh_count(const struct run_result *first, struct seed_counts counts)
 {
@@ -376,8 +370,8 @@ struct fix *fix_find(struct trials *trials, const struct experiment *experiment,
     struct search search = {
         trials, experiment, first, fix, known, own.first + own.runs, .fresh_count = fresh_count(first, own)};
     guint64 runs = trials->runs, events = trials->events, needed = known->len + LONGER + search.fresh_count;
-    trials_allow(trials, events_affordable(first, EVENTS_MOST) + MIN(own.runs, FRESH_MAX) * first->totals.events);
-    trials_afford(trials, (double)needed * (double)first->totals.events); /* otherwise it only lists its plans */
+    search.out_of_budget =
+        !trials_afford(trials, (double)needed * (double)first->totals.events); /* it only lists its plans */
     rounds_run(&search);
     fix->runs = trials->runs - runs;
     fix->events = trials->events - events;

@@ -8,7 +8,7 @@ struct seed_counts { /* of a command */
     guint64 first, runs, failed;
 };
 
-/* `counts` is NULL unless the experiment has only some runs of its command. `trials` needs its `source`. NULL: the
+/* `counts` is NULL unless the experiment has only some runs of its command. `trials` needs its budget. NULL: the
  * failure is none that settings could fix. */
 struct fix *fix_find(struct trials *trials, const struct experiment *experiment, const struct seed_counts *counts);
 /* See moves.h. NULL: there is no fix, or no search. */

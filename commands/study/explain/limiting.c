@@ -77,17 +77,6 @@ static char **lifting_sets(struct trials *trials, const struct limit_row *row)
     return (char **)g_ptr_array_free(sets, FALSE);
 }
 
-/* A proof can ask for this in the midst of its own search, whose allowance it does not use. */
-static struct run_result *run_without(struct trials *trials, const struct run_result *run, const struct limit_row *row)
-{
-    g_auto(GStrv) sets = lifting_sets(trials, row);
-    guint64 left = trials->left;
-    trials_allow(trials, G_MAXUINT64);
-    struct run_result *lifted = trial_measure(trials, (struct trial_spec){.like = run, .sets = sets});
-    trials_allow(trials, left);
-    return lifted;
-}
-
 /* The first row of the scorecard that is clearly better in the second run; NULL: none is. If the limit seldom held work
  * back, a gain that far exceeds that time is a side effect, such as an election with another outcome. */
 static const char *improved_measure(const struct scenario *scenario, const struct run_result *run,
@@ -104,35 +93,39 @@ static const char *improved_measure(const struct scenario *scenario, const struc
     return NULL;
 }
 
-void experiment_find_limit(struct experiment *experiment)
+struct limiting limiting_find(struct trials *trials, const struct experiment *experiment)
 {
     const struct run_result *run = experiment_telling_run(experiment);
-    struct trials *trials = &explanation_open(experiment)->trials;
-    struct limiting *found = &experiment->explanation->limiting;
-    guint tried = 0;
-    if (found->searched)
-        return;
-    found->searched = true;
-    for (guint reruns = 0; reruns < RERUNS_MAX && found->row == NULL; reruns++) {
+    struct limiting none = {.searched = true};
+    for (guint reruns = 0, tried = 0; reruns < RERUNS_MAX; reruns++) {
         guint limit = busiest_limit(experiment->scenario, run, tried);
         if (limit == LIMITS || experiment->scenario->guest != NULL || run->failure != NULL)
-            return;
+            break;
         tried |= 1U << limit;
-        struct run_result *lifted = run_without(trials, run, &limit_rows[limit]);
+        g_auto(GStrv) sets = lifting_sets(trials, &limit_rows[limit]);
+        const struct run_result *lifted =
+            trial_measure(trials, (struct trial_spec){.like = run, .sets = sets, .required = true});
         const char *measure = lifted != NULL ? improved_measure(experiment->scenario, run, lifted, limit) : NULL;
-        if (lifted == NULL && trials->cut_short && held_share(experiment->scenario, run, limit) >= OFTEN)
-            found->untested |= 1U << limit;
-        if (measure == NULL)
-            run_result_free(lifted);
-        else
-            *found = (struct limiting){&limit_rows[limit],
-                                       measure,
-                                       result_value(run, measure),
-                                       result_value(lifted, measure),
-                                       lifted,
-                                       true,
-                                       0};
+        if (measure != NULL)
+            return (struct limiting){&limit_rows[limit],
+                                     measure,
+                                     run->seed,
+                                     result_value(run, measure),
+                                     result_value(lifted, measure),
+                                     lifted,
+                                     .searched = true};
+        bool did_not_fit = lifted == NULL && trials->multiple > 0 && trials->cut_short;
+        if (did_not_fit && held_share(experiment->scenario, run, limit) >= OFTEN)
+            none.untested |= 1U << limit;
     }
+    return none;
+}
+
+void experiment_find_limit(struct experiment *experiment)
+{
+    struct explanation *explanation = explanation_open(experiment);
+    if (!explanation->limiting.searched)
+        explanation->limiting = limiting_find(&explanation->trials, experiment);
 }
 
 static gint most_held_first(gconstpointer a, gconstpointer b)
@@ -157,7 +150,7 @@ void experiments_find_limits(const GPtrArray *experiments)
 static void explanation_json(struct json *json, const struct limiting *limiting)
 {
     json_open(json, "explains", '{');
-    json_unsigned(json, "seed", limiting->lifted->seed);
+    json_unsigned(json, "seed", limiting->seed);
     json_string(json, "measure", limiting->measure);
     json_number(json, "value", limiting->with);
     json_number(json, "without", limiting->without);

@@ -10,17 +10,21 @@ struct experiment;
 struct json;
 struct limit_row;
 struct run_result;
+struct trials;
 
 struct limiting {                /* the limit that explains an outage or a latency of an experiment */
     const struct limit_row *row; /* NULL: none does */
     const char *measure;
-    double with, without;      /* its values in the seed of `lifted` */
-    struct run_result *lifted; /* the run without the limit; the experiment owns it */
+    guint64 seed;
+    double with, without;            /* its values in this seed */
+    const struct run_result *lifted; /* the run without the limit, until trials_clear() */
     bool searched;
     guint untested; /* bit per limit that often held work back, but whose rerun did not fit the budget */
 };
 
-/* Sets `limiting`, with at most two reruns. A further call does nothing. */
+/* It needs at most two reruns. */
+struct limiting limiting_find(struct trials *trials, const struct experiment *experiment);
+/* Sets `limiting` in its explanation. A further call does nothing. */
 void experiment_find_limit(struct experiment *experiment);
 /* The same for the few experiments of a comparison or a sweep in which limits held work back longest. */
 void experiments_find_limits(const GPtrArray *experiments);

@@ -14,7 +14,6 @@
 #include "commands/study/explain/cause_proof.h"
 #include "commands/study/explain/explain.h"
 #include "models/base/units.h"
-#include "sim/scenario/load.h"
 #include "sim/scenario/profile.h"
 #include "sim/scenario/setting_names.h"
 #include "sim/scenario/settings.h"
@@ -144,9 +143,8 @@ static void suspects_find(struct search *search, const GArray *settings)
 
 /* ---- the proof ---- */
 
-/* The scenario in which these suspects are short, with faster heartbeats if it needs them. NULL: it is invalid. */
-static struct scenario *scenario_with(const struct search *search, const struct suspect *suspects, guint count,
-                                      bool *ret_beats_faster)
+/* The arguments of --set that make these suspects short, with faster heartbeats if the scenario needs them. */
+static char **sets_for(const struct search *search, const struct suspect *suspects, guint count, bool *ret_beats_faster)
 {
     g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < search->beats->len; i++)
@@ -155,9 +153,9 @@ static struct scenario *scenario_with(const struct search *search, const struct 
         for (guint i = 0; i < one->paths->len; i++)
             g_ptr_array_add(sets, g_strconcat(one->paths->pdata[i], "=", one->shorter, NULL));
     g_ptr_array_add(sets, NULL);
-    struct scenario *changed = trials_scenario(search->trials, (char **)sets->pdata + search->beats->len);
-    *ret_beats_faster = changed == NULL;
-    return changed != NULL ? changed : trials_scenario(search->trials, (char **)sets->pdata);
+    char **alone = (char **)sets->pdata + search->beats->len;
+    *ret_beats_faster = trials_scenario(search->trials, alone) == NULL;
+    return g_strdupv(*ret_beats_faster ? (char **)sets->pdata : alone);
 }
 
 /* The drain repairs the faults, so such an outage can seem shorter than it is. */
@@ -167,28 +165,24 @@ static bool reaches_drain(const struct harm *outage, const struct scenario *scen
            harm_reach_in(outage, scenario, run).end_ns >= scenario->duration_ns;
 }
 
-static struct run_result *repetition_run(const struct search *search, const struct scenario *changed, int64_t until_ns)
+static int64_t remaining_in(struct search *search, char **sets)
 {
-    struct trial_spec trial = {
-        .like = search->run, .scenario = changed, .faults = search->occurrences, .until_ns = until_ns};
-    return trial_measure(search->trials, trial);
-}
-
-static int64_t remaining_in(struct search *search, const struct scenario *changed)
-{
-    struct run_result *result = repetition_run(search, changed, harm_settled_ns(&search->outage, search->scenario));
+    struct trial_spec trial = {.like = search->run,
+                               .sets = sets,
+                               .faults = search->occurrences,
+                               .until_ns = harm_settled_ns(&search->outage, search->scenario)};
+    const struct run_result *result = trial_measure(search->trials, trial);
+    const struct scenario *changed = trials_scenario(search->trials, sets);
     bool ended = result != NULL && !reaches_drain(&search->outage, changed, result);
-    int64_t left_ns = ended ? harm_amount_in(&search->outage, changed, result) : AMOUNT_UNKNOWN;
-    run_result_free(result);
-    return left_ns;
+    return ended ? harm_amount_in(&search->outage, changed, result) : AMOUNT_UNKNOWN;
 }
 
 /* Whether the outage, of which `left_ns` remain, is now about as short as the faster run's with the same change. */
-static bool gap_closes(const struct search *search, const struct scenario *changed, int64_t left_ns)
+static bool gap_closes(const struct search *search, char **sets, int64_t left_ns)
 {
     int64_t faster_ns = search->faster->outage.amount, third_ns = (search->outage.amount - faster_ns) / 3;
     if (faster_ns > 0 && left_ns - faster_ns <= third_ns)
-        faster_ns = remaining_in(search->faster, changed);
+        faster_ns = remaining_in(search->faster, sets);
     return faster_ns != AMOUNT_UNKNOWN && left_ns - faster_ns <= third_ns;
 }
 
@@ -196,14 +190,10 @@ static bool gap_closes(const struct search *search, const struct scenario *chang
  * the scenario forbids their values, or the repetition did not end. */
 static int64_t remaining_with(struct search *search, const struct suspect *suspects, guint count)
 {
-    bool beats_faster;
-    struct scenario *changed = scenario_with(search, suspects, count, &beats_faster);
-    if (changed == NULL)
-        return AMOUNT_UNKNOWN;
-    int64_t left_ns = remaining_in(search, changed);
-    if (search->faster != NULL && left_ns != AMOUNT_UNKNOWN && !gap_closes(search, changed, left_ns))
+    g_auto(GStrv) sets = sets_for(search, suspects, count, &(bool){false});
+    int64_t left_ns = remaining_in(search, sets);
+    if (search->faster != NULL && left_ns != AMOUNT_UNKNOWN && !gap_closes(search, sets, left_ns))
         left_ns = search->outage.amount;
-    scenario_free(changed);
     return left_ns;
 }
 
@@ -286,10 +276,12 @@ static struct harm longest_outage(const struct scenario *scenario, const struct 
 
 /* The harms that are new or much larger with the changed scenario; NULL: none. The repetitions of the search stop after
  * the outage, so this takes a whole one. */
-static char *harms_added(const struct search *search, const struct scenario *changed)
+static char *harms_added(const struct search *search, char **sets)
 {
-    trials_allow(search->trials, MAX(search->trials->left, 2 * search->run->totals.events));
-    struct run_result *result = repetition_run(search, changed, NS_NEVER);
+    struct trial_spec whole = {
+        .like = search->run, .sets = sets, .required = true, .faults = search->occurrences, .until_ns = NS_NEVER};
+    const struct run_result *result = trial_measure(search->trials, whole);
+    const struct scenario *changed = trials_scenario(search->trials, sets);
     g_autoptr(GPtrArray) phrases = g_ptr_array_new_with_free_func(g_free);
     const struct harm_kind *shortened =
         harm_kind_named(search->outage.kind == HARM_DELIVERY ? "delivery_outage" : "publish_outage");
@@ -302,7 +294,6 @@ static char *harms_added(const struct search *search, const struct scenario *cha
         const char *noun = &harm_kinds[kind] == shortened ? "a longer outage at another time" : harm_kinds[kind].noun;
         g_ptr_array_add(phrases, g_strdup_printf("%s (%s instead of %s)", noun, amount, former));
     }
-    run_result_free(result);
     return phrases->len > 0 ? list_words(phrases) : NULL;
 }
 
@@ -317,9 +308,8 @@ static struct timeout_proof *proof_new(const struct search *search, const struct
                                   .paths = g_ptr_array_ref(culprit->paths),
                                   .value = g_strdup(node->text),
                                   .shorter = g_strdup(culprit->shorter)};
-    struct scenario *changed = scenario_with(search, culprit, 1, &proof.beats_faster);
-    proof.adds = harms_added(search, changed);
-    scenario_free(changed);
+    g_auto(GStrv) sets = sets_for(search, culprit, 1, &proof.beats_faster);
+    proof.adds = harms_added(search, sets);
     g_autofree char *refusal = profile_setting_refusal(scenario, path, proof.value);
     proof.setting = refusal == NULL ? profile_setting_text(scenario, path, proof.value) : NULL;
     proof.refusal = profile_setting_refusal(scenario, path, proof.shorter);

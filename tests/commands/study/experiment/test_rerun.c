@@ -148,7 +148,7 @@ static void only_a_complete_run_with_all_faults_counts_for_a_bound(G_GNUC_UNUSED
     scenario_free(scenario);
 }
 
-static void only_a_long_run_has_a_budget_and_no_rerun_exceeds_it(G_GNUC_UNUSED void **state)
+static void only_a_long_run_has_a_strict_budget_and_no_rerun_exceeds_it(G_GNUC_UNUSED void **state)
 {
     g_autoptr(GPtrArray) problems = NULL;
     struct scenario *scenario = scenario_load_bytes("long.yaml", cluster, strlen(cluster), NULL, &problems);
@@ -157,12 +157,11 @@ static void only_a_long_run_has_a_budget_and_no_rerun_exceeds_it(G_GNUC_UNUSED v
     g_ptr_array_add(experiment->results, run);
     run->totals.events = LONG_RUN_EVENTS;
     struct trials trials = {scenario, .shape = experiment->shape};
-    trials_budget(&trials, experiment, 0);
-    trials_allow(&trials, 123);
-    assert_int_equal(trials.left, 123);
+    trials_budget_of_run(&trials, experiment, 0);
+    assert_int_equal(trials.multiple, 0);
+    assert_true(trials.left > 8 * LONG_RUN_EVENTS);
     run->totals.events = 10000000;
-    trials_budget(&trials, experiment, 0);
-    trials_allow(&trials, 123);
+    trials_budget_of_run(&trials, experiment, 0);
     assert_int_equal(trials.left + SLICE_EVENTS, 10000000);
     assert_true(trials_afford(&trials, 6e6));
     trials_charge(&trials, 6000000);
@@ -171,8 +170,9 @@ static void only_a_long_run_has_a_budget_and_no_rerun_exceeds_it(G_GNUC_UNUSED v
     assert_null(trial_measure(&trials, (struct trial_spec){.like = run}));
     assert_int_equal(trials.runs, 0);
     assert_true(trials.cut_short);
-    trials_budget(&trials, experiment, 3);
+    trials_budget_of_run(&trials, experiment, 3);
     assert_int_equal(trials.left + SLICE_EVENTS, 30000000);
+    trials_clear(&trials);
     experiment_free(experiment);
     scenario_free(scenario);
 }
@@ -180,7 +180,7 @@ static void only_a_long_run_has_a_budget_and_no_rerun_exceeds_it(G_GNUC_UNUSED v
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_a_long_run_has_a_budget_and_no_rerun_exceeds_it),
+        cmocka_unit_test(only_a_long_run_has_a_strict_budget_and_no_rerun_exceeds_it),
         cmocka_unit_test(only_a_complete_run_with_all_faults_counts_for_a_bound),
         cmocka_unit_test(a_repetition_that_omits_nothing_has_the_same_events),
         cmocka_unit_test(the_other_occurrences_keep_their_times_and_targets),
