@@ -145,7 +145,7 @@ static void late_json(struct json *json, const struct scenario *scenario, const 
     if (groups > 1)
         json_string(json, "producer", own->name);
     json_number(json, "late", harm->whole);
-    json_string(json, "fate", fate_key(proof->run, harm->row));
+    json_string(json, "fate", fate_key(proof->run, (enum lateness)harm->row));
     if (harm->row != LATE_SLOW)
         return;
     json_string(json, "state", states[state]);
