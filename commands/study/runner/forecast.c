@@ -14,7 +14,7 @@
 #define LONG_S 30
 #define LEFT_LEAST_S 15        /* a later warning saves nothing */
 #define GROWTH_LEAST_BYTES 1e8 /* less can be tables that fill at the start of a run, and then stay as they are */
-/* For a replicated queue, on a machine that is twice as fast as the one in docs/reference/speed.md. */
+/* For a replicated queue, on a machine that is twice as fast as the Xeon in docs/reference/speed.md. */
 #define MESSAGE_S 12e-6
 #define START_UP_EVENT_S 2e-6
 
