@@ -245,7 +245,7 @@ static void files_note_add(const struct subject *subject)
 {
     bool load = field_is(subject->result, "files.load_differs", "true"),
          faults = field_is(subject->result, "files.faults_differ", "true");
-    if (load || faults)
+    if ((load || faults) && field(subject->result, "baseline") == NULL) /* a gate lists its changes */
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "These files differ in their %s, so the results do not compare only their settings. %s",
                         !faults ? "load"
@@ -288,9 +288,11 @@ void report_of_matrix(struct subject *subject)
     g_autoptr(GPtrArray) points = entries_of(field(subject->result, "points")), variants = entries_values(points, NULL);
     subject->report->matrix = json_object_get(subject->result);
     seeds_origin_add(subject, "seed");
-    verdict_add(subject, &matrix);
+    bool is_gate = field(subject->result, "baseline") != NULL;
+    (is_gate ? baseline_summary_add : verdict_add)(subject, &matrix);
     overloaded_entries_add(subject->report, points);
-    matrix_summary_add(subject->report, &matrix);
+    if (!is_gate)
+        matrix_summary_add(subject->report, &matrix);
     subject->report->concluded = true; /* unlike report_conclude(), it keeps the sentence of every variant */
     grid_add(subject, &matrix);
     gaps_add(subject->report, &matrix);
@@ -300,6 +302,7 @@ void report_of_matrix(struct subject *subject)
     g_ptr_array_add(variants, NULL);
     g_autofree char *only = g_strjoinv(",", (char **)variants->pdata);
     repeat_add(subject, command_begin(subject, "compare", only));
+    baseline_repeat_complete(subject);
     worst_cell_add(subject, &matrix);
     failover_cell_add(subject, &matrix);
 }

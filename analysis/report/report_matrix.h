@@ -14,6 +14,11 @@ void matrix_footer_fit(struct report *report);
 /* matrix_summary.c: a sentence on what each variant gains and costs. */
 void matrix_summary_add(struct report *report, const struct fault_matrix *matrix);
 
+/* baseline_summary.c: the verdict, the conclusion and the test cases of a result with the member `baseline`. */
+void baseline_summary_add(const struct subject *subject, const struct fault_matrix *matrix);
+/* Adds the options of a gate to the command line that has just made it. */
+void baseline_repeat_complete(const struct subject *subject);
+
 /* ---- matrix_details.c. The caller frees the results. ---- */
 
 char *matrix_cell_name(const struct fault_matrix *matrix, guint set, guint variant); /* "quorum with no fault" */

@@ -84,6 +84,13 @@ void json_close(struct json *json, char bracket)
         g_string_append_c(json->text, '\n');
 }
 
+struct json json_reopen(char *text)
+{
+    g_autofree char *taken = text;
+    CHECK(g_str_has_suffix(taken, "\n}\n"));
+    return (struct json){.text = g_string_new_len(taken, (gssize)(strlen(taken) - strlen("\n}\n"))), .depth = 1};
+}
+
 void json_string(struct json *json, const char *key, const char *value)
 {
     json_member(json, key);

@@ -19,6 +19,8 @@ struct json json_stored(const char *scenario);
 struct json json_result(enum result_kind kind, const char *scenario);
 /* Closes that object, and returns the text. Free it with g_free(). */
 char *json_finish(struct json *json);
+/* Takes such a text, and opens its object again for further members. */
+struct json json_reopen(char *text);
 void json_open(struct json *json, const char *key, char bracket); /* key NULL inside an array; bracket '{' or '[' */
 void json_close(struct json *json, char bracket);                 /* '}' or ']' */
 void json_string(struct json *json, const char *key, const char *value); /* value NULL: null */

@@ -7,6 +7,7 @@ struct tree_node *file_variant_make(struct tree_node *tree, const char *file)
 {
     for (const char *const *key = shared_keys; *key; key++)
         tree_remove(tree, *key);
+    tree_remove(tree, "generated");
     tree_put(tree_open(tree, "generated"), "file", tree_text(file, tree->at));
     return tree;
 }

@@ -7,10 +7,105 @@
 #include "commands/lab/run/internal.h"
 #include "sim/scenario/file_variant.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/text_file.h"
 #include "sim/scenario/yaml_tree.h"
 
 #define NAME_CHARACTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-"
 enum { NAME_BYTES_MAX = 40 }; /* of a variant */
+
+/* ---- one file ---- */
+
+static GPtrArray *piped_load(const char *beside, const char *const *sets, GPtrArray **ret_problems, bool *ret_io_error)
+{
+    g_autoptr(GError) error = NULL;
+    g_autofree char *text = text_file_read("-", &(gsize){0}, &error), *directory = g_path_get_dirname(beside);
+    g_autofree char *file =
+        g_str_equal(directory, ".") ? g_strdup("stdin") : g_build_filename(directory, "stdin", NULL);
+    if (text != NULL)
+        return scenario_load_selected_text(file, text, sets, (struct scenario_selection){.variants = true},
+                                           ret_problems);
+    cli_say(stderr, "stdin: %s\n", error->message);
+    *ret_io_error = error->code == TEXT_FILE_UNREADABLE;
+    return NULL;
+}
+
+/* A result may come from anywhere, and a real broker's scenario names programs to start. */
+static bool stored_is_safe(const GPtrArray *scenarios, const char *path)
+{
+    for (guint i = 0; i < scenarios->len; i++)
+        if (scenario_is_real(scenarios->pdata[i])) {
+            cli_say(stderr,
+                    "%s: this result is of a real broker, and crashq starts no program that a result names. "
+                    "To simulate it, add --broker none\n",
+                    path);
+            return false;
+        }
+    return true;
+}
+
+GPtrArray *compared_file_load(const char *path, const char *beside, const char *const *sets, bool notes,
+                              int *ret_status)
+{
+    bool is_stored = g_file_test(path, G_FILE_TEST_IS_DIR), io_error = false;
+    *ret_status = EXIT_USAGE;
+    if (is_stored && !(directory_has(path, "result.json") && directory_has(path, "scenario.yaml"))) {
+        cli_say(stderr,
+                "%s: this directory holds no result with a scenario.yaml: name a scenario, or the result of "
+                "'run' or 'compare'\n",
+                path);
+        return NULL;
+    }
+    g_autofree char *file = is_stored ? g_build_filename(path, "scenario.yaml", NULL) : g_strdup(path);
+    g_autoptr(GPtrArray) problems = NULL;
+    g_autoptr(GPtrArray) scenarios =
+        beside != NULL && g_str_equal(path, "-")
+            ? piped_load(beside, sets, &problems, &io_error)
+            : scenario_load_selected(file, sets, (struct scenario_selection){.variants = true}, &problems, &io_error);
+    if (problems != NULL && (notes || scenarios == NULL))
+        cli_problems_print(problems);
+    if (io_error)
+        *ret_status = EXIT_IO;
+    return scenarios != NULL && (!is_stored || stored_is_safe(scenarios, path)) ? g_steal_pointer(&scenarios) : NULL;
+}
+
+struct scenario *variant_find(const GPtrArray *scenarios, const char *name)
+{
+    for (guint i = 0; i < scenarios->len; i++)
+        if (g_str_equal(scenario_variant(scenarios->pdata[i]), name))
+            return scenarios->pdata[i];
+    return NULL;
+}
+
+/* ---- joining ---- */
+
+void fault_sets_join(struct tree_node *root, const struct tree_node *source)
+{
+    const struct tree_node *sets = tree_get(source, "fault-sets"), *generated = tree_get(source, "generated");
+    for (guint i = 0; i < tree_count(sets); i++) {
+        const char *name = tree_name_at(sets, i);
+        const struct tree_node *unit = tree_get(tree_get(generated, "fault-sets"), name);
+        if (tree_get(tree_get(root, "fault-sets"), name) != NULL)
+            continue;
+        tree_put(tree_open(root, "fault-sets"), name, tree_copy(tree_value_at(sets, i)));
+        if (unit != NULL && tree_get(generated, "leader") != NULL) { /* such a set need not suit the scenario */
+            tree_put(tree_open(tree_open(root, "generated"), "fault-sets"), name, tree_copy(unit));
+            tree_put(tree_get(root, "generated"), "leader", tree_copy(tree_get(generated, "leader")));
+        }
+    }
+}
+
+static void differing_sets_say(const struct tree_node *root, const struct scenario *base)
+{
+    const struct tree_node *sets = tree_get(base->source, "fault-sets");
+    for (guint i = 0; i < tree_count(sets); i++) {
+        const char *name = tree_name_at(sets, i);
+        g_autofree char *own = tree_inline(tree_value_at(sets, i));
+        g_autofree char *shared = tree_inline(tree_get(tree_get(root, "fault-sets"), name));
+        if (!g_str_equal(own, shared))
+            cli_say(stderr, "%s: note: an earlier file defines the fault set '%s' differently, and its set applies\n",
+                    base->file, name);
+    }
+}
 
 /* The file's name as a valid name of a variant, with its directory if another file has the same name. */
 static char *file_label(const GPtrArray *files, guint index)
@@ -39,13 +134,21 @@ static char *variant_name(const struct tree_node *variants, const char *label, c
 }
 
 /* Adds the scenarios of one file to `*root`, which the first file creates. */
-static void file_join(struct tree_node **root, const GPtrArray *scenarios, const GPtrArray *files, guint index)
+static void file_join(struct tree_node **root, const GPtrArray *scenarios, const GPtrArray *files, guint index,
+                      bool has_rows)
 {
     const struct scenario *base = scenarios->pdata[0];
     g_autofree char *label = file_label(files, index);
-    g_autofree char *directory = g_path_get_dirname(files->pdata[index]), *first = g_path_get_dirname(files->pdata[0]);
-    if (*root == NULL)
+    g_autofree char *directory = g_path_get_dirname(base->file), *first = g_path_get_dirname(files->pdata[0]);
+    if (*root == NULL) {
         *root = scenario_written_tree(base->source, base);
+        if (!g_str_equal(directory, first))
+            recordings_anchor(base, *root);
+    }
+    if (has_rows) {
+        fault_sets_join(*root, base->source);
+        differing_sets_say(*root, base);
+    }
     struct tree_node *variants = tree_open(*root, "variants");
     for (guint i = scenarios->len > 1; i < scenarios->len; i++) {
         const struct scenario *scenario = scenarios->pdata[i];
@@ -58,25 +161,22 @@ static void file_join(struct tree_node **root, const GPtrArray *scenarios, const
 }
 
 /* Returns the exit status. Each file reports its own problems, at its own lines. */
-static int files_join(struct tree_node **ret_root, const GPtrArray *files, const char *const *sets)
+static int files_join(struct tree_node **ret_root, const GPtrArray *files, const char *const *sets, bool has_rows)
 {
     int status = EXIT_HELD;
     g_autoptr(GString) name = g_string_new(NULL);
     for (guint i = 0; i < files->len; i++) {
-        g_autoptr(GPtrArray) problems = NULL;
-        bool io_error = false;
-        g_autoptr(GPtrArray) scenarios = scenario_load_selected(
-            files->pdata[i], sets, (struct scenario_selection){.variants = true}, &problems, &io_error);
-        cli_problems_print(problems);
+        int problem;
+        g_autoptr(GPtrArray) scenarios = compared_file_load(files->pdata[i], NULL, sets, !has_rows, &problem);
         const struct scenario *base = scenarios != NULL ? scenarios->pdata[0] : NULL;
         if (base != NULL && base->point_count > 0)
             cli_say(stderr, "%s: a file with 'vary' cannot be compared with other files: use --vary instead\n",
                     base->file);
         if (base == NULL || base->point_count > 0) {
-            status = exit_worst(status, io_error ? EXIT_IO : EXIT_USAGE);
+            status = exit_worst(status, problem);
             continue;
         }
-        file_join(ret_root, scenarios, files, i);
+        file_join(ret_root, scenarios, files, i, has_rows);
         g_autofree char *label = file_label(files, i);
         g_string_append_printf(name, "%s%s", i > 0 ? " vs " : "", *label != '\0' ? label : base->name);
     }
@@ -85,27 +185,34 @@ static int files_join(struct tree_node **ret_root, const GPtrArray *files, const
     return status;
 }
 
-GPtrArray *compared_files_load(const struct input_options *input, struct scenario_selection selection, int *ret_status)
+GPtrArray *joined_files_load(const char *file, const struct tree_node *root, const char *const *sets,
+                             struct scenario_selection selection, int *ret_status)
 {
-    g_autoptr(GPtrArray) sets = g_ptr_array_new(), varied = g_ptr_array_new(), problems = NULL;
-    for (const char **set = input->sets; *set != NULL; set++)
-        g_ptr_array_add(g_str_has_prefix(*set, SCENARIO_VARY) ? varied : sets, (char *)*set);
-    g_ptr_array_add(sets, NULL);
-    g_ptr_array_add(varied, NULL);
-    struct tree_node *root = NULL;
-    *ret_status = files_join(&root, input->files, (const char *const *)sets->pdata);
-    g_autofree char *text = *ret_status == EXIT_HELD ? tree_yaml(root) : NULL;
-    tree_free(root);
-    if (text == NULL)
-        return NULL;
-    const char *first = input->files->pdata[0];
-    GPtrArray *scenarios =
-        scenario_load_selected_text(first, text, (const char *const *)varied->pdata, selection, &problems);
+    g_autoptr(GPtrArray) problems = NULL;
+    g_autofree char *text = tree_yaml(root);
+    GPtrArray *scenarios = scenario_load_selected_text(file, text, sets, selection, &problems);
     for (guint i = 0; scenarios == NULL && i < problems->len; i++) { /* its lines are in no file of the user */
         const struct scenario_problem *problem = problems->pdata[i];
         cli_say(stderr, "crashq: %s\n", problem->message);
     }
     *ret_status = scenarios != NULL ? EXIT_HELD : EXIT_USAGE;
+    return scenarios;
+}
+
+GPtrArray *compared_files_load(const struct input_options *input, struct scenario_selection selection, int *ret_status)
+{
+    g_autoptr(GPtrArray) sets = g_ptr_array_new(), varied = g_ptr_array_new();
+    for (const char **set = input->sets; *set != NULL; set++)
+        g_ptr_array_add(g_str_has_prefix(*set, SCENARIO_VARY) ? varied : sets, (char *)*set);
+    g_ptr_array_add(sets, NULL);
+    g_ptr_array_add(varied, NULL);
+    struct tree_node *root = NULL;
+    GPtrArray *scenarios = NULL;
+    *ret_status = files_join(&root, input->files, (const char *const *)sets->pdata, input->faults != NULL);
+    if (*ret_status == EXIT_HELD)
+        scenarios =
+            joined_files_load(input->files->pdata[0], root, (const char *const *)varied->pdata, selection, ret_status);
+    tree_free(root);
     return scenarios;
 }
 

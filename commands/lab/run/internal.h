@@ -32,6 +32,17 @@ guint64 typical_seed(const struct comparing *comparing);
 
 /* Like scenario_load_selected() for all files of the command line. NULL: their problems were printed. */
 GPtrArray *compared_files_load(const struct input_options *input, struct scenario_selection selection, int *ret_status);
+/* Loads a scenario, or that of a stored result. Relative names in standard input start from the directory of `beside`,
+ * unless it is NULL. Prints the problems, and with `notes` also those of a valid file. */
+GPtrArray *compared_file_load(const char *path, const char *beside, const char *const *sets, bool notes,
+                              int *ret_status);
+/* Gives `root` the fault sets of `source` whose names it lacks. */
+void fault_sets_join(struct tree_node *root, const struct tree_node *source);
+/* Loads the tree of joined files as if it were `file`. NULL: its problems were printed. */
+GPtrArray *joined_files_load(const char *file, const struct tree_node *root, const char *const *sets,
+                             struct scenario_selection selection, int *ret_status);
+/* Also finds the scenario itself, as "base". NULL: there is no such variant. */
+struct scenario *variant_find(const GPtrArray *scenarios, const char *name);
 /* Writes the member `files`, if the variants are whole files. */
 void compared_files_json(struct json *json, const struct scenario *base, const GPtrArray *variants);
 
@@ -66,6 +77,7 @@ struct sweep {
     const struct scenario *base; /* has the source of the file */
     guint64 seed;
     const GPtrArray *variants; /* struct scenario; all have the same points */
+    struct gate *gate;         /* of --baseline (baseline.h); or NULL */
 
     GPtrArray *experiments; /* one for each point of the first variant, then of the second one, ... */
     char **paths;           /* measures, those in `expect` first */
@@ -78,6 +90,8 @@ int experiments_status(const GPtrArray *experiments);
 /* Runs the sweep, tells its result, and writes it. Returns the exit status. */
 int sweep_run(struct sweep *sweep, const char *directory);
 char *sweep_json(const struct sweep *sweep, int status); /* free it with g_free() */
+/* baseline_json.c: the same for a gate, whose verdict replaces the status. */
+char *gate_json(const struct sweep *sweep, int *status);
 /* The seed that shows why a point did not hold. */
 guint64 point_telling_seed(const struct experiment *experiment);
 

@@ -79,9 +79,9 @@ static char *path_below(const char *prefix, const char *key)
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): the table of keys limits the depth */
-static void differences_add(GArray *differences, const char *prefix, struct config worse, struct config better)
+static void differences_add(GArray *differences, const char *prefix, struct config worse, struct config better,
+                            const char *const *no_settings)
 {
-    static const char *const no_settings[] = {"name", "description", "expect", "figures", "check", "scale", NULL};
     if (worse.written == NULL || better.written == NULL || worse.written->kind != TREE_MAP ||
         better.written->kind != TREE_MAP)
         return;
@@ -95,18 +95,26 @@ static void differences_add(GArray *differences, const char *prefix, struct conf
             g_strcmp0(text, other_text) == 0)
             continue;
         if (node_is(config_value(own), TREE_MAP) && node_is(config_value(other), TREE_MAP)) {
-            differences_add(differences, path, config_open(worse, key), config_open(better, key));
+            differences_add(differences, path, config_open(worse, key), config_open(better, key), no_settings);
         } else if (g_str_equal(path, "faults") && config_length(own) > 0 &&
                    config_length(own) == config_length(other)) {
             for (guint at = 0; at < config_length(own); at++) {
                 g_autofree char *fault = path_below(path, stored_tree_text(config_item(own, at).filled, "name"));
-                differences_add(differences, fault, config_item(own, at), config_item(other, at));
+                differences_add(differences, fault, config_item(own, at), config_item(other, at), no_settings);
             }
         } else {
             struct difference difference = {g_steal_pointer(&path), g_strdup(key), worse, better, .left = NAN};
             g_array_append_val(differences, difference);
         }
     }
+}
+
+GArray *differences_find(struct config worse, struct config better, const char *const *no_settings)
+{
+    GArray *differences = g_array_new(FALSE, FALSE, sizeof(struct difference));
+    g_array_set_clear_func(differences, difference_clear);
+    differences_add(differences, "", worse, better, no_settings);
+    return differences;
 }
 
 /* NULL: the mapping is no fault. */
@@ -122,12 +130,10 @@ static const char *action_of(const struct scenario *scenario, struct config root
 struct config_pair config_pair_of(const struct scenario *base, const struct experiment *worse,
                                   const struct experiment *better)
 {
-    struct config_pair pair = {worse,
-                               better,
-                               {config_read(base, worse->scenario), config_read(base, better->scenario)},
-                               g_array_new(FALSE, FALSE, sizeof(struct difference))};
-    g_array_set_clear_func(pair.differences, difference_clear);
-    differences_add(pair.differences, "", pair.roots[0], pair.roots[1]);
+    static const char *const no_settings[] = {"name", "description", "expect", "figures", "check", "scale", NULL};
+    struct config_pair pair = {worse, better,
+                               .roots = {config_read(base, worse->scenario), config_read(base, better->scenario)}};
+    pair.differences = differences_find(pair.roots[0], pair.roots[1], no_settings);
     for (guint i = 0; i < pair.differences->len; i++) {
         struct difference *one = &g_array_index(pair.differences, struct difference, i);
         if (g_strcmp0(one->key, action_of(worse->scenario, pair.roots[0], one->worse)) == 0)

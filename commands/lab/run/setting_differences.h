@@ -34,6 +34,8 @@ struct tree_node *config_value(struct config side);
 /* NULL: the key has no value. */
 char *config_text(struct config side, const char *key);
 
+/* A list of struct difference, without these paths. It adds empty mappings to the written trees. */
+GArray *differences_find(struct config worse, struct config better, const char *const *no_settings);
 struct config_pair config_pair_of(const struct scenario *base, const struct experiment *worse,
                                   const struct experiment *better);
 void config_pair_clear(struct config_pair *pair);

@@ -1,0 +1,155 @@
+/* The conclusion of `compare --baseline`: the changed settings, and the findings that decide the gate. Its test cases
+ * pass or fail as the gate does, so a cell that the baseline fails too is no failure in CI. */
+#include "analysis/report/report.h"
+#include "analysis/report/report_matrix.h"
+#include "sim/scenario/fault_sets.h"
+
+enum { SHOWN_OF_A_KIND = 3 };
+
+/* In the order of the report. */
+static const struct finding_kind {
+    const char *name;
+    const char *opening;
+    const char *noun; /* for the reason of the verdict; NULL: it does not decide */
+    bool of_row;      /* its subject is a fault set */
+} kinds[] = {
+    {"guarantee", "Guarantee gone", "lost guarantee", false},
+    {"expectation", "Weaker expectation", "weaker expectation", false},
+    {"loss", "New loss", "new loss", true},
+    {"failed", "Now fails", "newly failed cell", true},
+    {"worse", "Worse", "worse cell", true},
+    {"unsure", "No longer tested", "untested cell", true},
+    {"known", "Still fails", NULL, true},
+    {"better", "Better", NULL, true},
+    {"slower", "Slower", NULL, true},
+    {"faster", "Faster", NULL, true},
+};
+
+static GPtrArray *findings_of(struct json_object *gate, const struct finding_kind *kind)
+{
+    GPtrArray *found = g_ptr_array_new();
+    for (guint i = 0; i < field_count(gate, "findings"); i++)
+        if (field_is(field_item(gate, "findings", i), "kind", kind->name))
+            g_ptr_array_add(found, field_item(gate, "findings", i));
+    return found;
+}
+
+static char *finding_sentence(const struct finding_kind *kind, struct json_object *finding)
+{
+    const char *subject = field_text(finding, "subject"), *text = field_text(finding, "text");
+    if (!kind->of_row)
+        return g_strdup_printf("%s: %s.", kind->opening, text);
+    return g_strdup_printf("%s with %s: %s.", kind->opening,
+                           g_str_equal(subject, FAULT_SET_NONE) ? "no fault" : subject, text);
+}
+
+static void findings_say(struct report *report, const struct finding_kind *kind, const GPtrArray *findings)
+{
+    g_autoptr(GPtrArray) folded = g_ptr_array_new();
+    for (guint i = 0; i < findings->len; i++) {
+        g_autofree char *sentence = finding_sentence(kind, findings->pdata[i]);
+        bool folds = kind->of_row && i >= SHOWN_OF_A_KIND && findings->len > SHOWN_OF_A_KIND + 1;
+        report_add(report, BLOCK_ANSWER, "%s", sentence)->detail = folds;
+        if (folds)
+            g_ptr_array_add(folded, (char *)field_text(findings->pdata[i], "subject"));
+    }
+    g_autofree char *others = list_words(folded);
+    if (folded->len > 0 && !report->verbose)
+        report_add(report, BLOCK_ANSWER, "Likewise with %s.", others);
+}
+
+/* Returns the keys of these changes, as --accept takes them. */
+static char *changes_say(struct report *report, struct json_object *gate, bool accepted)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    GString *keys = g_string_new(NULL);
+    struct json_object *change;
+    for (guint i = 0; (change = field_item(gate, "changes", i)) != NULL; i++) {
+        const char *from = field_text_or_null(change, "from"), *to = field_text_or_null(change, "to");
+        if (field_is(change, "accepted", "true") != accepted)
+            continue;
+        g_string_append_printf(text, "%s%s: %s -> %s", text->len > 0 ? "; " : "", field_text(change, "key"),
+                               from != NULL ? from : "not set", to != NULL ? to : "not set");
+        g_string_append_printf(keys, "%s%s", keys->len > 0 ? "," : "", field_text(change, "key"));
+    }
+    if (text->len > 0)
+        report_add(report, BLOCK_ANSWER, "%s %s.", accepted ? "Accepted" : "Changed", text->str);
+    return g_string_free(keys, FALSE);
+}
+
+/* One test case for all findings of this kind, or else for those about this fault set. */
+static void case_add(struct report *report, struct json_object *gate, const char *name, const char *kind_name,
+                     const char *set)
+{
+    g_autoptr(GString) message = g_string_new(NULL);
+    enum outcome_kind outcome = OUTCOME_HELD;
+    for (const struct finding_kind *kind = kinds; kind < kinds + G_N_ELEMENTS(kinds); kind++) {
+        g_autoptr(GPtrArray) findings = findings_of(gate, kind);
+        for (guint i = 0; i < findings->len; i++) {
+            if (kind->of_row ? set == NULL || !field_is(findings->pdata[i], "subject", set)
+                             : g_strcmp0(kind->name, kind_name) != 0)
+                continue;
+            g_autofree char *sentence = finding_sentence(kind, findings->pdata[i]);
+            g_string_append_printf(message, "%s%s", message->len > 0 ? " " : "", sentence);
+            outcome = outcome_worst(outcome, result_outcome(findings->pdata[i]));
+        }
+    }
+    report_case(report, outcome, message->str, "%s", name);
+}
+
+static void verdict_add(const struct subject *subject, const GPtrArray *reasons)
+{
+    enum outcome_kind outcome = result_outcome(subject->result);
+    g_autofree char *list = names_words(reasons, G_N_ELEMENTS(kinds));
+    if (outcome == OUTCOME_HELD)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "no worse than the baseline");
+    else if (reasons->len > 0)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "%sworse than the baseline: %s",
+                        outcome == OUTCOME_FAILED ? "" : "it could be ", list);
+}
+
+void baseline_summary_add(const struct subject *subject, const struct fault_matrix *matrix)
+{
+    struct report *report = subject->report;
+    struct json_object *gate = field(subject->result, "baseline");
+    g_autofree char *changed = changes_say(report, gate, false), *accepted = changes_say(report, gate, true);
+    if (*changed == '\0' && *accepted == '\0')
+        report_add(report, BLOCK_ANSWER, "No setting has changed.");
+    g_autoptr(GPtrArray) reasons = g_ptr_array_new_with_free_func(g_free);
+    for (const struct finding_kind *kind = kinds; kind < kinds + G_N_ELEMENTS(kinds); kind++) {
+        g_autoptr(GPtrArray) findings = findings_of(gate, kind);
+        findings_say(report, kind, findings);
+        if (kind->noun == NULL || findings->len == 0)
+            continue;
+        const char *ending =
+            findings->len > 1 && g_str_has_suffix(kind->noun, "s") ? "es" : plural_ending(findings->len);
+        g_ptr_array_add(reasons, g_strdup_printf("%u %s%s", findings->len, kind->noun, ending));
+    }
+    verdict_add(subject, reasons);
+    if (result_outcome(subject->result) != OUTCOME_HELD && *changed != '\0') {
+        g_autoptr(GString) option = g_string_new(NULL);
+        command_add(option, "--accept", changed);
+        report_add(report, BLOCK_ANSWER, "If a change is intended, name its key, as in%s.", option->str);
+    }
+    if (matrix->sets == 1)
+        report_add(report, BLOCK_ANSWER,
+                   "Neither version has a fault. To compare them under failures, add --faults standard.");
+    case_add(report, gate, "guarantees", "guarantee", NULL);
+    case_add(report, gate, "expectations", "expectation", NULL);
+    for (guint set = 0; set < matrix->sets; set++)
+        case_add(report, gate, matrix_set_name(matrix, set), NULL, field_text(matrix_set(matrix, set), "name"));
+}
+
+void baseline_repeat_complete(const struct subject *subject)
+{
+    struct json_object *gate = field(subject->result, "baseline");
+    if (gate == NULL || subject->wishes.repeat == NULL)
+        return;
+    struct page_block *repeat = report_find(subject->report, "repeat");
+    GString *line = g_string_new(repeat->text);
+    command_add(line, "--baseline", field_text(gate, "file"));
+    if (field(gate, "accept") != NULL)
+        command_add(line, "--accept", field_text(gate, "accept"));
+    g_free(repeat->text);
+    repeat->text = g_string_free(line, FALSE);
+}

@@ -1,0 +1,62 @@
+/* `crashq compare FILE --baseline OLD` is a regression gate. It joins both versions into one table of failures, and
+ * lists how the current version differs. The baseline defines the test: its failures, its window and its thresholds
+ * apply to both, so a change cannot pass by making the test easier.
+ *
+ * Guarantees and expectations are compared without a run. Cells are compared from the finished table. */
+#ifndef CRASHQ_RUN_BASELINE_H
+#define CRASHQ_RUN_BASELINE_H
+
+#include "analysis/result/json.h"
+#include "commands/lab/run/internal.h"
+
+#define VARIANT_BASELINE "baseline"
+#define VARIANT_CURRENT "current"
+
+enum version_id { BASELINE, CURRENT, VERSIONS }; /* also the columns of the table */
+
+struct gate {
+    const char *baseline, *accept; /* as on the command line; `accept` can be NULL */
+    /* The rest is set by gate_load(). */
+    char *file;                        /* relative names in both trees start from its directory */
+    struct tree_node *trees[VERSIONS]; /* as written, with their fault sets */
+    GArray *changes;                   /* struct setting_change */
+    GArray *findings;                  /* struct gate_finding */
+};
+
+struct setting_change {
+    char *key, *from, *to; /* a value is NULL if that version lacks the key */
+    bool accepted;
+};
+
+struct gate_finding {
+    const char *kind; /* in result.json */
+    enum outcome_kind outcome;
+    char *subject, *text; /* the guarantee, expectation or fault set, and a clause about it */
+};
+
+/* ---- baseline_load.c ---- */
+
+/* Like scenario_load_selected(), with the two versions as variants. NULL: an error was printed. */
+GPtrArray *gate_load(struct gate *gate, const struct input_options *input, struct scenario_selection selection,
+                     int *ret_status);
+void gate_clear(struct gate *gate);
+/* Loads one version with these faults, which it takes: a list, or the name of a set. NULL: they do not suit it. */
+struct scenario *gate_scenario(const struct gate *gate, enum version_id version, struct tree_node *faults);
+
+/* ---- baseline_changes.c ---- */
+
+/* Lists the changes. The baseline's tree takes over new names, and the changes that --accept names. */
+void changes_find(struct gate *gate);
+
+/* ---- baseline_guarantees.c, baseline_expectations.c, baseline_cells.c: these add findings ---- */
+
+void guarantees_compare(struct gate *gate);
+void expectations_compare(struct gate *gate);
+void cells_compare(struct gate *gate, struct json_object *result);
+
+/* ---- baseline_json.c ---- */
+
+/* Takes the text. */
+void finding_add(struct gate *gate, const char *kind, enum outcome_kind outcome, const char *subject, char *text);
+
+#endif

@@ -1,0 +1,130 @@
+/* Lists the settings that differ between the two versions of a gate (baseline.h). A change that must not count is also
+ * made in the baseline: a new name, and any change that the user accepts. All other changes are then still tested. */
+#include <string.h>
+
+#include "commands/lab/run/baseline.h"
+#include "commands/lab/run/setting_differences.h"
+#include "sim/scenario/yaml_tree.h"
+
+static const char *const no_settings[] = {"name", "description", "seed", "figures", "check", "generated", NULL};
+
+static void change_clear(void *data)
+{
+    struct setting_change *change = data;
+    g_free(change->key);
+    g_free(change->from);
+    g_free(change->to);
+}
+
+/* ---- new names ---- */
+
+/* Counts the texts that refer to the name, and replaces it unless `replacement` is NULL. A key refers to it only in a
+ * path, because a name can equal a key of the language.
+ * NOLINTNEXTLINE(misc-no-recursion): the parser limits the depth */
+static guint references_replace(struct tree_node *node, const GRegex *name, const char *replacement)
+{
+    guint count = 0;
+    if (node->kind == TREE_TEXT && g_regex_match(name, node->text, 0, NULL)) {
+        g_autofree char *text = replacement != NULL ? node->text : NULL;
+        if (replacement != NULL)
+            node->text = g_regex_replace_literal(name, text, -1, 0, replacement, 0, NULL);
+        return 1;
+    }
+    for (guint i = 0; node->kind == TREE_LIST && i < node->items->len; i++)
+        count += references_replace(node->items->pdata[i], name, replacement);
+    for (guint i = 0; i < tree_count(node); i++) {
+        const char *key = tree_name_at(node, i);
+        if (!g_strv_contains(no_settings, key))
+            count += references_replace(tree_value_at(node, i), name, replacement);
+        if (replacement != NULL && strchr(key, '.') != NULL && g_regex_match(name, key, 0, NULL)) {
+            g_autofree char *old = g_strdup(key),
+                            *path = g_regex_replace_literal(name, key, -1, 0, replacement, 0, NULL);
+            if (tree_get(node, path) == NULL)
+                tree_rename(node, old, path);
+        }
+    }
+    return count;
+}
+
+/* An entry was renamed if a new name stands in the place of one that is gone. If the current version still uses the
+ * old word, it has several meanings, and the baseline keeps it. */
+static void renames_follow(struct gate *gate, const char *section)
+{
+    struct tree_node *old = tree_get(gate->trees[BASELINE], section),
+                     *current = tree_get(gate->trees[CURRENT], section);
+    for (guint i = 0; i < MIN(tree_count(old), tree_count(current)); i++) {
+        g_autofree char *from = g_strdup(tree_name_at(old, i)), *escaped = g_regex_escape_string(from, -1);
+        const char *to = tree_name_at(current, i);
+        if (tree_get(current, from) != NULL || tree_get(old, to) != NULL)
+            continue;
+        g_autofree char *pattern = g_strconcat("(?<![\\w-])", escaped, "(?![\\w-])", NULL);
+        g_autoptr(GRegex) name = g_regex_new(pattern, 0, 0, NULL);
+        if (references_replace(gate->trees[CURRENT], name, NULL) > 0)
+            continue;
+        references_replace(gate->trees[BASELINE], name, to);
+        tree_rename(old, from, to);
+        struct setting_change change = {g_strconcat("name in ", section, NULL), g_strdup(from), g_strdup(to), true};
+        g_array_append_val(gate->changes, change);
+    }
+}
+
+/* ---- other changes ---- */
+
+static struct config version_config(const struct gate *gate, enum version_id version)
+{
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario *filled = scenario_load_filled(gate->file, gate->trees[version], &problems);
+    struct config config = {gate->trees[version], filled != NULL ? tree_copy(filled->tree) : NULL};
+    g_clear_pointer(&filled, scenario_free);
+    return config;
+}
+
+/* A key also covers the keys below it. */
+static bool key_covers(const char *key, const char *path)
+{
+    return g_str_has_prefix(path, key) && (path[strlen(key)] == '\0' || path[strlen(key)] == '.');
+}
+
+static void change_add(struct gate *gate, const struct difference *difference, char **accepted)
+{
+    struct setting_change change = {g_strdup(difference->path), config_text(difference->worse, difference->key),
+                                    config_text(difference->better, difference->key), false};
+    for (char **key = accepted; *key != NULL; key++)
+        change.accepted |= key_covers(*key, change.key);
+    g_array_append_val(gate->changes, change);
+    const struct tree_node *value = tree_get(difference->better.written, difference->key);
+    if (change.accepted && value != NULL)
+        tree_put(difference->worse.written, difference->key, tree_copy(value));
+    else if (change.accepted)
+        tree_remove(difference->worse.written, difference->key);
+}
+
+static void unchanged_keys_say(const struct gate *gate, char **accepted)
+{
+    for (char **key = accepted; *key != NULL; key++) {
+        bool changed = **key == '\0';
+        for (guint i = 0; i < gate->changes->len; i++)
+            changed |= key_covers(*key, g_array_index(gate->changes, struct setting_change, i).key);
+        if (!changed)
+            cli_say(stderr, "crashq: note: --accept %s has no effect, because the output lists no such change\n", *key);
+    }
+}
+
+void changes_find(struct gate *gate)
+{
+    static const char *const named_sections[] = {"queues", "exchanges", "producers", "consumers", "dependencies"};
+    gate->changes = g_array_new(FALSE, FALSE, sizeof(struct setting_change));
+    g_array_set_clear_func(gate->changes, change_clear);
+    for (size_t i = 0; i < G_N_ELEMENTS(named_sections); i++)
+        renames_follow(gate, named_sections[i]);
+    g_auto(GStrv) accepted = g_strsplit(gate->accept != NULL ? gate->accept : "", ",", -1);
+    for (char **key = accepted; *key != NULL; key++)
+        g_strstrip(*key);
+    struct config baseline = version_config(gate, BASELINE), current = version_config(gate, CURRENT);
+    g_autoptr(GArray) differences = differences_find(baseline, current, no_settings);
+    for (guint i = 0; i < differences->len; i++)
+        change_add(gate, &g_array_index(differences, struct difference, i), accepted);
+    unchanged_keys_say(gate, accepted);
+    g_clear_pointer(&baseline.filled, tree_free);
+    g_clear_pointer(&current.filled, tree_free);
+}

@@ -1,0 +1,82 @@
+/* Finds the guarantees that the baseline of a gate has, and the current version lacks. A guarantee depends on the kinds
+ * of faults that can happen, so the oracle is asked once for each kind. Nothing runs, and so the answer also covers
+ * failures that the table lacks, or that its seeds have survived by luck. */
+#include "commands/lab/run/baseline.h"
+#include "sim/scenario/stored_tree.h"
+
+/* The other properties say that the broker implements a policy, and so they come and go with harmless settings. */
+static const struct {
+    enum property property;
+    const char *words;
+} guarantees[] = {
+    {PROPERTY_DURABILITY, "keeps confirmed messages"},
+    {PROPERTY_NO_DUPLICATE, "has each message processed only once"},
+    {PROPERTY_FIFO, "delivers in order"},
+};
+
+static const struct {
+    const char *words, *faults;
+} failures[] = {
+    {NULL, "faults: []"},
+    {"a crash", "faults: [{at: 0s, kill: random, restart: 1s}]"},
+    {"a power loss of one node", "faults: [{at: 0s, power-off: random, restart: 1s}]"},
+    {"a power loss of all nodes", "faults: [{at: 0s, power-off: all, restart: 1s}]"},
+    {"a partition", "faults: [{at: 0s, isolate: random}]"},
+    {"the loss of a disk", "faults: [{at: 0s, kill: random, disk: wipe, restart: 1s}]"},
+};
+enum { FAILURES = G_N_ELEMENTS(failures) };
+
+struct probe { /* one version under one kind of failure; both members are NULL if it cannot have this failure */
+    struct scenario *scenario;
+    struct world_shape *shape;
+};
+
+static struct probe probe_new(const struct gate *gate, enum version_id version, size_t failure)
+{
+    struct tree_node *parsed = stored_tree_parse(failures[failure].faults);
+    struct scenario *scenario = gate_scenario(gate, version, tree_take(parsed, "faults"));
+    tree_free(parsed);
+    return (struct probe){scenario, scenario != NULL ? shape_new(scenario, SHAPE_RUN) : NULL};
+}
+
+/* Skipped: the probe has no such queue. */
+static enum outcome_kind probe_outcome(struct probe probe, const char *queue, enum property property)
+{
+    for (uint32_t i = 0; probe.scenario != NULL && i < probe.scenario->queue_count; i++)
+        if (g_str_equal(probe.scenario->queues[i].name, queue))
+            return properties_has(probe.shape->oracle_queue[i].promised, property) ? OUTCOME_HELD : OUTCOME_FAILED;
+    return OUTCOME_SKIPPED;
+}
+
+static void guarantee_compare(struct gate *gate, struct probe (*probes)[VERSIONS], const char *queue, size_t guarantee)
+{
+    enum property property = guarantees[guarantee].property;
+    g_autoptr(GPtrArray) gone = g_ptr_array_new();
+    for (size_t i = 0; i < FAILURES; i++)
+        if (probe_outcome(probes[i][BASELINE], queue, property) == OUTCOME_HELD &&
+            probe_outcome(probes[i][CURRENT], queue, property) == OUTCOME_FAILED)
+            g_ptr_array_add(gone, (char *)failures[i].words);
+    if (gone->len == 0)
+        return;
+    g_autofree char *list = gone->pdata[0] != NULL ? names_words(gone, FAILURES) : NULL;
+    finding_add(gate, "guarantee", OUTCOME_FAILED, property_name(property),
+                g_strdup_printf("queue %s no longer %s%s%s", queue, guarantees[guarantee].words,
+                                list != NULL ? " after " : ", even without a failure", list != NULL ? list : ""));
+}
+
+void guarantees_compare(struct gate *gate)
+{
+    struct probe probes[FAILURES][VERSIONS];
+    for (size_t i = 0; i < FAILURES; i++)
+        for (enum version_id version = 0; version < VERSIONS; version++)
+            probes[i][version] = probe_new(gate, version, i);
+    const struct tree_node *queues = tree_get(gate->trees[BASELINE], "queues");
+    for (size_t guarantee = 0; guarantee < G_N_ELEMENTS(guarantees); guarantee++)
+        for (guint queue = 0; queue < tree_count(queues); queue++)
+            guarantee_compare(gate, probes, tree_name_at(queues, queue), guarantee);
+    for (size_t i = 0; i < FAILURES; i++)
+        for (enum version_id version = 0; version < VERSIONS; version++) {
+            g_clear_pointer(&probes[i][version].shape, shape_free);
+            g_clear_pointer(&probes[i][version].scenario, scenario_free);
+        }
+}
