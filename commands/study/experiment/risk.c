@@ -52,9 +52,10 @@ char *risk_word(const struct world_shape *shape, const struct run_result *result
     unsigned harms = 0;
     word[0] = measures_get(result->measures, "messages.lost").value > 0 ? LOSS : NO_LOSS;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        word[queue + 1] = queue_could_lose(shape, queue)
-                              ? queue_letter(scenario->queues[queue].name, queue, result->measures)
-                              : SPARED;
+        if (queue_could_lose(shape, queue))
+            word[queue + 1] = queue_letter(scenario->queues[queue].name, queue, result->measures);
+        else
+            word[queue + 1] = SPARED;
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         harms |= run_harm(scenario, result, kind) > 0 ? 1u << kind : 0;
     if (measures_get(result->measures, "messages.forgotten").value > 0)
