@@ -1,4 +1,4 @@
-"""A steady load that exceeds what the workers finish is measured, said first, and never offered as a fix."""
+"""A steady load that exceeds what the workers finish is measured, said first unless messages were lost, and never offered as a fix."""
 import os
 import random
 import re
@@ -41,10 +41,12 @@ def test_an_overload_that_cannot_be_measured_says_why(crashq):
     assert "there is no steady load" in run(crashq, scenario, status=UNSURE)[1]
 
 
-def test_an_overload_comes_before_a_loss(crashq):
-    scenario = system(expect={"lost": 0}, queues={"jobs": {"durable": False}}, faults=[{"at": "20s", "kill": "n1", "restart": "1s"}])
-    _, text = run(crashq, scenario, status=FAIL)
-    assert text.index("is overloaded") < text.index("were lost")
+@pytest.mark.parametrize("expect, status", [
+    pytest.param({}, PASS, id="no-expectation"), pytest.param({"lost": 0}, FAIL, id="failed-loss"), pytest.param(ON_TIME, FAIL, id="late-jobs")])
+def test_a_loss_and_its_cause_come_before_an_overload(crashq, expect, status):
+    scenario = system(expect=expect, queues={"jobs": {"durable": False}}, faults=[{"at": "20s", "kill": "n1", "restart": "1s"}])
+    _, text = run(crashq, scenario, status=status)
+    assert text.index("were lost because n1") < text.index("is overloaded")
 
 
 @pytest.mark.parametrize("scenario, status", [
