@@ -98,7 +98,9 @@ static void overloaded_json(struct json *json, const struct experiment *experime
     g_autofree char *backlog = queue_measure_path(scenario, worst, "messages.backlog");
     double excess = share * estimate_interval(experiment, count).centre;
     bool piles_up = estimate_interval(experiment, backlog).centre > excess / 2; /* a limit can remove it instead */
-    if (piles_up && scenario->queues[worst].priorities == 0) { /* with priorities, some jobs wait much longer */
+    const struct queue_rules *rules = &scenario->queues[worst].rules;
+    bool has_priorities = rules->max_priority > 0 || rules->fair_priorities; /* then some jobs wait much longer */
+    if (piles_up && !has_priorities) {
         json_number(json, "deadline", deadline_s);
         json_number(json, "late_after", deadline_s * (1 - share) / share);
     }

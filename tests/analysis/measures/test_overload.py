@@ -74,6 +74,12 @@ def test_a_slight_overload_is_not_rounded_away(crashq):
     assert (finished, offered) == ("99.5", "100")
 
 
+def test_no_waits_are_predicted_with_priorities(crashq):
+    producers = {name: {"queue": "jobs", "rate": "50/s", "priority": rank} for rank, name in enumerate(["bulk", "urgent"])}
+    reason = run(crashq, system(14, {}, queues={"jobs": {"priorities": 2}}, producers=producers))[0]["summary"]["reasons"]["overloaded"]
+    assert reason == approx({"offered": 100, "finished": 70}, rel=0.05)
+
+
 def test_no_waits_are_predicted_if_a_limit_removes_the_excess(crashq):
     reason = run(crashq, system(14, {}, queues={"jobs": {"max-length": 20}}))[0]["summary"]["reasons"]["overloaded"]
     assert reason == approx({"offered": 100, "finished": 70}, rel=0.05)
