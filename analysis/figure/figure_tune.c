@@ -134,6 +134,10 @@ int figure_tune(struct drawing *drawing, const struct results *results)
 {
     struct json_object *result = results->trees->pdata[0], *winner = field(result, "winner");
     const char *path = field_text_or_null(result, "tune.measure");
+    if (field(result, "choice") != NULL) {
+        figure_refuse(drawing, "'tune --faults' skips runs, so it has no plot: use 'compare' with the same options");
+        return EXIT_USAGE;
+    }
     if (path == NULL || results->trees->len > 1 || drawing->measures != NULL) {
         figure_refuse(drawing, "the 'tune' plot shows one result of 'crashq tune', and only its measure");
         return EXIT_USAGE;

@@ -7,6 +7,7 @@
 #include "analysis/report/internal.h"
 #include "analysis/report/majority_note.h"
 #include "analysis/report/overload_words.h"
+#include "analysis/report/report_choice.h"
 
 /* ---- the table ---- */
 
@@ -291,10 +292,14 @@ void report_of_matrix(struct subject *subject)
     bool is_gate = field(subject->result, "baseline") != NULL;
     (is_gate ? baseline_summary_add : verdict_add)(subject, &matrix);
     overloaded_entries_add(subject->report, points);
-    if (!is_gate)
+    if (field(subject->result, "choice") != NULL)
+        choice_add(subject);
+    else if (!is_gate)
         matrix_summary_add(subject->report, &matrix);
     subject->report->concluded = true; /* unlike report_conclude(), it keeps the sentence of every variant */
     grid_add(subject, &matrix);
+    for (guint i = 0; i < 2 && field(subject->result, "choice") != NULL; i++) /* the candidates' table sums it up */
+        ((struct page_block *)subject->report->blocks->pdata[i])->detail = true;
     gaps_add(subject->report, &matrix);
     majority_cell_add(subject->report, &matrix);
     entries_notes_add(subject, points);

@@ -8,6 +8,7 @@
 #include "analysis/report/claim_text.h"
 #include "analysis/report/overload_words.h"
 #include "analysis/report/report.h"
+#include "analysis/report/report_choice.h"
 #include "analysis/report/report_survey.h"
 #include "analysis/report/scorecard_table.h"
 #include "analysis/report/sections.h"
@@ -298,6 +299,10 @@ static void candidates_add(const struct subject *subject, const char *path)
 
 void report_of_tuning(struct subject *subject)
 {
+    if (field(subject->result, "choice") != NULL) {
+        report_of_choice(subject);
+        return;
+    }
     if (field(subject->result, "survey") != NULL) {
         report_of_survey(subject);
         return;

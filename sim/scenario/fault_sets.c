@@ -211,12 +211,7 @@ static void word_choose(struct loading *loading, struct tree_node *root, struct 
 void fault_sets_select(struct loading *loading, struct tree_node *root, const struct scenario_selection *selection,
                        const char *const *sets)
 {
-    const struct tree_node *vary = tree_get(root, "vary"), *horizon = tree_get(root, "horizon");
-    if (tree_count(vary) > 0)
-        problem_add(&loading->problems, vary->at,
-                    "--faults cannot be combined with 'vary': choose one value with --set %s=VALUE, or write the "
-                    "values as variants",
-                    tree_name_at(vary, 0));
+    const struct tree_node *horizon = tree_get(root, "horizon");
     if (horizon)
         problem_add(&loading->problems, horizon->at, "--faults compares ordinary runs: remove 'horizon'");
     struct tree_node *chosen = tree_collection(TREE_MAP, (struct place){0});

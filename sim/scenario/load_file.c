@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "sim/scenario/candidates.h"
 #include "sim/scenario/designs.h"
 #include "sim/scenario/fault_sets.h"
 #include "sim/scenario/fault_templates.h"
@@ -70,6 +71,9 @@ static GPtrArray *attempt_load(struct attempt attempt, const char *bytes, gsize 
         faults_remove(root);
     if (tree_count(root) > 0 && attempt.selection.replication)
         designs_generate(loading, root, attempt.selection.replication, attempt.selection.faults != NULL);
+    if (tree_count(root) > 0 && attempt.selection.faults && !problems_any(&loading->problems) &&
+        candidates_generate(loading, root, shared))
+        shared = NULL;
     if (tree_count(root) > 0 && attempt.selection.faults && !problems_any(&loading->problems))
         fault_sets_select(loading, root, &attempt.selection, shared);
     else if (tree_count(root) > 0 && !problems_any(&loading->problems))

@@ -2,6 +2,7 @@
  * measures. An experiment holds all runs of one point. */
 #include "analysis/result/json.h"
 #include "commands/lab/run/internal.h"
+#include "sim/scenario/candidates.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/path_patterns.h"
 
@@ -130,6 +131,16 @@ static bool varies_faults(const struct scenario *point)
     return varies;
 }
 
+static void choice_json(struct json *json, const struct sweep *sweep)
+{
+    g_autoptr(GArray) candidates = candidates_of_table(sweep->base, sweep->variants, sweep->experiments);
+    for (guint i = 0; i < candidates->len; i++)
+        candidate_judge(&g_array_index(candidates, struct candidate, i), candidates);
+    json_open(json, "choice", '{');
+    candidates_json(json, candidates, candidates_cheapest(candidates));
+    json_close(json, '}');
+}
+
 char *sweep_json(const struct sweep *sweep, int status)
 {
     const struct experiment *first = sweep->experiments->pdata[0];
@@ -148,6 +159,8 @@ char *sweep_json(const struct sweep *sweep, int status)
     compared_files_json(&json, sweep->base, sweep->variants);
     if (sweep_is_matrix(sweep->base))
         matrix_json(&json, sweep);
+    if (sweep_is_matrix(sweep->base) && candidates_listed(sweep->base->source) != NULL)
+        choice_json(&json, sweep);
     json_open(&json, "points", '[');
     for (guint i = 0; i < sweep->experiments->len; i++)
         json_point(&json, sweep, i);

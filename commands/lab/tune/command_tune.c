@@ -2,14 +2,24 @@
  * assertions under `expect`. This file handles the options and writes the result; tune.c runs the candidates. */
 #include "analysis/measures/expect_value.h"
 #include "analysis/report/report.h"
+#include "analysis/text/data_files.h"
 #include "commands/cli/cli.h"
+#include "commands/lab/tune/choice.h"
+#include "commands/lab/tune/surveys.h"
 #include "commands/lab/tune/tune.h"
 #include "commands/study/folder/folder.h"
 #include "commands/study/horizon/horizon.h"
+#include "sim/scenario/candidates.h"
+#include "sim/scenario/fault_sets.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/scale.h"
 
 #define RUNS_USUAL 30u
-#define RUNS_MIN 6u /* for the interval of a median */
+#define RUNS_OF_TABLE 10u /* as in `compare` */
+#define RUNS_MIN 6u       /* for the interval of a median */
+
+#define SIMULATOR_ONLY "'tune' works only with the simulator, because it needs hundreds of runs"
 
 struct tune_options {
     struct request request;
@@ -120,8 +130,10 @@ static int survey_write(const struct scenario *scenario, const struct request *r
                         struct survey_goal goal)
 {
     guint64 seed = request_seed(request, scenario);
+    const char *faults = request->input.faults;
     g_autofree char *suffix =
-        g_strdup_printf("tune-%.80s-%" G_GUINT64_FORMAT, goal.path != NULL ? goal.path : "expect", seed);
+        g_strdup_printf("tune-%.80s-%.60s%s%" G_GUINT64_FORMAT, goal.path != NULL ? goal.path : "expect",
+                        faults != NULL ? faults : "", faults != NULL ? "-" : "", seed);
     g_strcanon(suffix, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS, '-');
     g_autofree char *directory = result_directory(request, scenario->name, suffix),
                     *source = scenario_source(scenario, seed);
@@ -142,19 +154,31 @@ static int survey_write(const struct scenario *scenario, const struct request *r
     return written ? EXIT_HELD : EXIT_IO;
 }
 
-static int tune_survey(const struct scenario *scenario, const struct request *asked, struct survey_goal goal)
+/* `candidates` are those of a table of failures; NULL: it surveys the settings. */
+static int tune_at_once(const struct scenario *scenario, const GPtrArray *candidates, const struct request *asked,
+                        struct survey_goal goal)
 {
     struct request request = *asked;
-    request.seeds.runs = asked->seeds.runs_given ? asked->seeds.runs : RUNS_MIN;
+    if (!asked->seeds.runs_given)
+        request.seeds.runs = candidates != NULL ? RUNS_OF_TABLE : RUNS_MIN;
     if (asked->shards.number > 0 || asked->output.resume) {
-        cli_say(stderr, "crashq: --shard and --resume need candidates: add --vary, or remove them\n");
+        cli_say(stderr,
+                asked->input.faults != NULL || candidates != NULL
+                    ? "crashq: 'tune --faults' cannot --shard or --resume: use 'compare' with the same options\n"
+                    : "crashq: --shard and --resume need candidates: add --vary, or remove them\n");
         return EXIT_USAGE;
     }
     int status;
-    g_autofree char *json = survey_run(scenario, &request, goal, &status);
+    g_autofree char *json = candidates != NULL ? choice_run(scenario, candidates, &request, goal, &status)
+                                               : surveys_run(scenario, &request, goal, &status);
     if (json == NULL)
         cli_say(stderr, "crashq: interrupted before all settings were tried: there is no result\n");
     return json != NULL ? exit_worst(status, survey_write(scenario, asked, json, goal)) : status;
+}
+
+static bool has_failure_rows(const struct scenario *scenario)
+{
+    return scenario->point_count > 0 && point_fault_set(scenario->points[0]) != NULL;
 }
 
 static gboolean scenario_has_measure(const struct scenario *scenario, const char *path)
@@ -167,9 +191,12 @@ static gboolean scenario_has_measure(const struct scenario *scenario, const char
     return has;
 }
 
-static int tune_scenario(const struct scenario *scenario, const struct tune_options *options)
+static int tune_scenario(const struct scenario *scenario, const GPtrArray *candidates,
+                         const struct tune_options *options)
 {
     const struct request *request = &options->request;
+    if (options->minimize == NULL && options->maximize == NULL)
+        return tune_at_once(scenario, candidates, request, (struct survey_goal){0});
     gboolean maximize = options->maximize != NULL;
     const char *option = maximize ? "--maximize" : "--minimize",
                *written = maximize ? options->maximize : options->minimize;
@@ -190,8 +217,8 @@ static int tune_scenario(const struct scenario *scenario, const struct tune_opti
     else if (seed > G_MAXUINT64 - (2 * request->seeds.runs - 1))
         cli_say(stderr,
                 "crashq: tune uses twice --runs seeds, which exceeds the largest seed: choose a lower --seed\n");
-    else if (scenario->point_count == 0)
-        return tune_survey(scenario, request, (struct survey_goal){path, maximize});
+    else if (scenario->point_count == 0 || has_failure_rows(scenario))
+        return tune_at_once(scenario, candidates, request, (struct survey_goal){path, maximize});
     else
         return tune_in_directory(&(struct tune){.scenario = scenario,
                                                 .request = request,
@@ -220,26 +247,43 @@ static int tune_horizon(struct scenario *scenario, const struct tune_options *op
     return status;
 }
 
-static int tune_loaded(struct scenario *scenario, const struct tune_options *options)
+/* The user chooses how fast a node is repaired or restarted, but not which failures happen. */
+static bool varies_only_settings(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; scenario->point_count > 0 && i < scenario->points[0]->varied_count; i++) {
+        const char *path = scenario->points[0]->varied[i].path;
+        if (!path_list_matches(path, "faults.**") ||
+            path_list_matches(path, "faults.*.restart faults.*.gap faults.*.wait"))
+            continue;
+        cli_say(stderr,
+                "crashq: tune would recommend the mildest fault, so it cannot vary '%s'. To meet several "
+                "failures, list them under 'fault-sets' and name them with --faults\n",
+                path);
+        return false;
+    }
+    return true;
+}
+
+static int tune_loaded(struct scenario *scenario, const GPtrArray *candidates, const struct tune_options *options)
 {
     int goals = (options->minimize != NULL) + (options->maximize != NULL);
-    bool estimates = horizon_is_asked(scenario);
-    bool surveys = scenario->point_count == 0 && !estimates;
-    if (goals > 1 || (goals == 0 && !estimates && !(surveys && scenario->expectation_count > 0)))
+    bool estimates = horizon_is_asked(scenario), is_table = options->request.input.faults != NULL || candidates != NULL;
+    bool runs_at_once = is_table || (scenario->point_count == 0 && !estimates);
+    if (!estimates && !is_table && !varies_only_settings(scenario))
+        return EXIT_USAGE;
+    if (goals > 1 || (goals == 0 && !estimates && !runs_at_once))
         cli_say(stderr, "crashq: tune needs one goal, such as --minimize max-outage or --maximize availability. Limits "
                         "for other measures belong in 'expect'\n");
-    else if (!estimates &&
-             !cli_simulates(scenario, "'tune' works only with the simulator, because it needs hundreds of runs"))
+    else if (!estimates && !cli_simulates(scenario, SIMULATOR_ONLY))
         return EXIT_USAGE;
-    else if (surveys)
-        return goals > 0 ? tune_scenario(scenario, options)
-                         : tune_survey(scenario, &options->request, (struct survey_goal){0});
+    else if (runs_at_once)
+        return tune_scenario(scenario, candidates, options);
     else if (scenario->point_count == 0)
         cli_say(stderr, "crashq: tune needs candidates: add for example --vary cluster.detector.timeout=1s,2s,5s\n");
     else if (goals == 0 && scenario->points[0]->expectation_count == 0)
         cli_say(stderr, "crashq: tune needs a target: add for example --set expect.availability=99.95%%\n");
     else
-        return estimates ? tune_horizon(scenario, options) : tune_scenario(scenario, options);
+        return estimates ? tune_horizon(scenario, options) : tune_scenario(scenario, NULL, options);
     return EXIT_USAGE;
 }
 
@@ -255,15 +299,73 @@ static gboolean tune_arguments_valid(const struct tune_options *options)
     return FALSE;
 }
 
+/* The stored scenario of a table has its candidates and failures, and so needs no --faults. */
+static GPtrArray *table_load(const struct input_options *input, const struct scenario *stored, int *ret_status)
+{
+    g_autofree char *standard = shipped_path(SHIPPED_FAULTS),
+                    *text = stored != NULL ? scenario_source(stored, stored->seed) : NULL;
+    *ret_status = EXIT_IO;
+    if (standard == NULL)
+        return NULL;
+    const struct scenario_selection selection = {.variants = input->only != NULL,
+                                                 .only = input->only != NULL ? input->only : SCENARIO_BASE,
+                                                 .faults = input->faults,
+                                                 .standard = standard};
+    g_autoptr(GPtrArray) problems = NULL;
+    bool io_error = false;
+    GPtrArray *scenarios =
+        stored != NULL ? scenario_load_selected_text(stored->file, text, NULL, selection, &problems)
+                       : scenario_load_selected(input->files->pdata[0], input->sets, selection, &problems, &io_error);
+    cli_problems_print(problems);
+    *ret_status = io_error ? EXIT_IO : EXIT_USAGE;
+    return scenarios;
+}
+
+static int tune_table(const struct tune_options *options, const struct scenario *stored)
+{
+    const struct input_options *input = &options->request.input;
+    int status;
+    g_autoptr(GPtrArray) scenarios = table_load(input, stored, &status);
+    if (scenarios == NULL)
+        return status;
+    struct scenario *base = scenarios->pdata[0];
+    for (guint i = 0; i < scenarios->len; i++) {
+        const struct scenario *scenario = scenarios->pdata[i];
+        if (!cli_simulates(scenario, SIMULATOR_ONLY))
+            return EXIT_USAGE;
+        if (scale_factor(scenario->tree) > 1) {
+            cli_say(stderr, "crashq: " SCALE_IS_UNSUPPORTED "\n");
+            return EXIT_USAGE;
+        }
+    }
+    if (candidates_listed(base->source) != NULL)
+        return tune_loaded(base, &(GPtrArray){scenarios->pdata + 1, scenarios->len - 1}, options);
+    for (guint i = 0; i < scenarios->len; i++) {
+        struct scenario *scenario = scenarios->pdata[i];
+        if (!g_str_equal(scenario_variant(scenario), input->only != NULL ? input->only : SCENARIO_BASE))
+            continue;
+        struct tree_node *source = g_steal_pointer(&base->source);
+        scenario->source = source;
+        return tune_loaded(scenario, NULL, options);
+    }
+    cli_say(stderr, "crashq: --only: there is no variant '%s'\n", input->only);
+    return EXIT_USAGE;
+}
+
 static int tune_main(const void *parsed)
 {
     const struct tune_options *options = parsed;
     const struct request *request = &options->request;
-    int status = EXIT_USAGE;
-    struct scenario *scenario =
-        tune_arguments_valid(options) ? cli_load(request->input.files->pdata[0], &request->input, &status) : NULL;
-    if (scenario != NULL)
-        status = tune_loaded(scenario, options);
+    if (!tune_arguments_valid(options))
+        return EXIT_USAGE;
+    if (request->input.faults != NULL)
+        return tune_table(options, NULL);
+    int status;
+    struct scenario *scenario = cli_load(request->input.files->pdata[0], &request->input, &status);
+    if (scenario != NULL && has_failure_rows(scenario) && candidates_listed(scenario->source) != NULL)
+        status = tune_table(options, scenario);
+    else if (scenario != NULL)
+        status = tune_loaded(scenario, NULL, options);
     scenario_free(scenario);
     return status;
 }
@@ -276,9 +378,16 @@ static const char about[] =
     "  crashq tune mine.yaml --vary cluster.detector.timeout=500ms,1s,2s,5s --minimize max-outage\n"
     "\n"
     "Without --vary or 'vary:', it tries each setting that you can choose, alone and in pairs, on 6 seeds. It lists\n"
-    "the changes that matter, with their effect and cost. Without a goal, it uses the expectations.\n"
+    "the changes that matter, with their effect and cost. Without a goal, it uses the expectations, or else\n"
+    "availability, loss and latency.\n"
     "\n"
     "  crashq tune mine.yaml\n"
+    "\n"
+    "With --faults, each candidate must pass 10 seeds of every failure. The best one is chosen by the goal under its\n"
+    "worst failure, or else by the fewest nodes and workers. Without --vary, it tries settings under the worst "
+    "failure.\n"
+    "\n"
+    "  crashq tune mine.yaml --faults standard --vary cluster.nodes=3,5 --vary cluster.detector.timeout=1s,3s\n"
     "\n"
     "With 'horizon:' in the scenario, each candidate is estimated over that period. The goal can then be a varied\n"
     "key, and defaults to the fewest nodes.\n"
@@ -292,6 +401,8 @@ static const struct option_row rows[] = {
      STRING(minimize)},
     {"maximize", "MEASURE", "find the highest value of this measure", STRING(maximize)},
     OPTION_VARY(request.input, "try"),
+    {"faults", "LIST", "meet each of these: standard, names of fault sets, or files that have some",
+     STRING(request.input.faults)},
     OPTIONS_SEEDS(request.seeds, "give the best candidates N seeds, and the winner N fresh ones (default: 30)"),
     OPTIONS_INPUT(request.input),
     OPTIONS_NO_BROKER(request.input.sets),

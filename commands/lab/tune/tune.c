@@ -104,7 +104,7 @@ char *tune_failure(const struct experiment *experiment, gboolean complete)
     return NULL;
 }
 
-static gboolean some_run_stopped(const struct experiment *experiment)
+gboolean some_run_stopped(const struct experiment *experiment)
 {
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];

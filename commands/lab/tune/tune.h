@@ -56,6 +56,8 @@ void tune_clear(struct tune *tune);
 /* The first broken promise or failed expectation, with its seed; NULL: none. Means count only if the experiment is
  * `complete`. Free it with g_free(). */
 char *tune_failure(const struct experiment *experiment, gboolean complete);
+/* Whether a run has ended early, so that its measures prove no failure. */
+gboolean some_run_stopped(const struct experiment *experiment);
 /* Why the real broker or client does not accept a candidate; NULL: it does. Free it with g_free(). */
 char *tune_refusal(const struct tune *tune, const struct scenario *point);
 /* The text of result.json, after tune_search(). Free it with g_free(). */

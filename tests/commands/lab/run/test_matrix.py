@@ -140,7 +140,6 @@ def test_every_plot_copes_with_a_missing_cell(crashq):
     ({}, "all", "missing.yml", "missing.yml"),
     ({"cluster": {"nodes": 1}}, "all", "standard", "nodes: 3"),
     ({"cluster": {"nodes": 1}}, "none", "slow-follower", "no fault set can run"),
-    ({"vary": {"cluster.nodes": [3, 5]}}, "all", "crash", "--set cluster.nodes="),
     ({"producers": {"web": {"queue": "orders", "rate": "30/s", "messages": 10}}}, "all", "standard", "without 'messages'"),
     ({"fault-sets": {"crash": [{"at": "1s", "kill": "n9"}], "power": POWER}}, "all", "power", "no node 'n9'"),
     ({"fault-sets": {"crash": {"faults": CRASH, "seed": 1}}}, "all", "crash", "a fault set is"),

@@ -43,5 +43,23 @@ def test_it_fails_if_no_change_meets_the_expectations(crashq):
     assert "no change that was tried" in crashq("tune", crashq.write("s.yaml", hopeless), status=1).stdout
 
 
-def test_it_needs_a_goal_or_an_expectation(crashq):
-    assert "one goal" in crashq("tune", crashq.write("s.yaml", FAILOVER), status=2).stderr
+def test_without_a_goal_it_covers_availability_loss_and_latency(crashq):
+    crashq("tune", crashq.write("s.yaml", FAILOVER))
+    availability, loss, latency = (result["survey"] for result in [crashq.result(), *crashq.result()["further_surveys"]])
+    assert availability["measure"].startswith("availability.") and availability["rows"][0]["value"] > availability["value"]
+    assert (loss["measure"], loss["value"]) == ("messages.lost_total", 0)
+    assert latency["measure"] == "jobs.time_to_success.max" and latency["rows"][0]["value"] < latency["value"]
+
+
+def test_the_report_concludes_with_the_target_its_cause_and_the_best_change(crashq):
+    crashq("tune", crashq.write("s.yaml", FAILOVER), "--set", "expect.on-time=99% within 100ms", status=1)
+    best = crashq.result()["survey"]["rows"][0]
+    conclusion, _, tables = crashq("report", "out/latest", "--as", "markdown").stdout.partition("<details>")
+    assert all(words in conclusion for words in ["99% within 100ms", "n1 lost power", *settings_of(best)])
+    assert len(best["changes"]) > 1 and any(all(key in row for key in settings_of(best)) for row in tables.splitlines())
+
+
+def test_with_several_failures_it_uses_the_worst(crashq):
+    sets = {"fault-sets": {"dies": FAILOVER["faults"], "blip": [{"at": "2s", "delay": "20ms", "for": "1s"}]}, "expect": {"max-outage": "60s"}}
+    crashq("tune", crashq.write("s.yaml", FAILOVER | sets), "--faults", "dies,blip")
+    assert crashq.result()["worst_fault_set"] == "dies"
