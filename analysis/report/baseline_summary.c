@@ -4,7 +4,7 @@
 #include "analysis/report/report_matrix.h"
 #include "sim/scenario/fault_sets.h"
 
-enum { SHOWN_OF_A_KIND = 3 };
+enum { SHOWN_OF_A_KIND = 3, VALUE_CHARACTERS_MAX = 60 };
 
 /* In the order of the report. */
 static const struct finding_kind {
@@ -58,6 +58,16 @@ static void findings_say(struct report *report, const struct finding_kind *kind,
         report_add(report, BLOCK_ANSWER, "Likewise with %s.", others);
 }
 
+/* A whole list of faults would bury the other changes. */
+static char *short_value(struct json_object *change, const char *side)
+{
+    const char *value = field_text_or_null(change, side);
+    if (value == NULL || g_utf8_strlen(value, -1) <= VALUE_CHARACTERS_MAX)
+        return g_strdup(value != NULL ? value : "not set");
+    g_autofree char *start = g_utf8_substring(value, 0, VALUE_CHARACTERS_MAX);
+    return g_strconcat(start, " ...", NULL);
+}
+
 /* Returns the keys of these changes, as --accept takes them. */
 static char *changes_say(struct report *report, struct json_object *gate, bool accepted)
 {
@@ -65,11 +75,10 @@ static char *changes_say(struct report *report, struct json_object *gate, bool a
     GString *keys = g_string_new(NULL);
     struct json_object *change;
     for (guint i = 0; (change = field_item(gate, "changes", i)) != NULL; i++) {
-        const char *from = field_text_or_null(change, "from"), *to = field_text_or_null(change, "to");
+        g_autofree char *from = short_value(change, "from"), *to = short_value(change, "to");
         if (field_is(change, "accepted", "true") != accepted)
             continue;
-        g_string_append_printf(text, "%s%s: %s -> %s", text->len > 0 ? "; " : "", field_text(change, "key"),
-                               from != NULL ? from : "not set", to != NULL ? to : "not set");
+        g_string_append_printf(text, "%s%s: %s -> %s", text->len > 0 ? "; " : "", field_text(change, "key"), from, to);
         g_string_append_printf(keys, "%s%s", keys->len > 0 ? "," : "", field_text(change, "key"));
     }
     if (text->len > 0)

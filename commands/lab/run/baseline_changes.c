@@ -4,6 +4,7 @@
 
 #include "commands/lab/run/baseline.h"
 #include "commands/lab/run/setting_differences.h"
+#include "sim/scenario/fault_sets.h"
 #include "sim/scenario/yaml_tree.h"
 
 static const char *const no_settings[] = {"name", "description", "seed", "figures", "check", "generated", NULL};
@@ -99,6 +100,16 @@ static void change_add(struct gate *gate, const struct difference *difference, c
         tree_remove(difference->worse.written, difference->key);
 }
 
+/* A stored table has the rows that its command line added. The user has removed none of them. */
+static bool is_added_row(const struct gate *gate, const struct difference *difference)
+{
+    const struct tree_node *baseline = gate->trees[BASELINE];
+    return difference->worse.written == tree_get(baseline, "fault-sets") &&
+           tree_get(difference->better.written, difference->key) == NULL &&
+           (tree_get(tree_get(tree_get(baseline, "generated"), "fault-sets"), difference->key) != NULL ||
+            g_str_equal(difference->key, FAULT_SET_NONE));
+}
+
 static void unchanged_keys_say(const struct gate *gate, char **accepted)
 {
     for (char **key = accepted; *key != NULL; key++) {
@@ -120,10 +131,13 @@ void changes_find(struct gate *gate)
     g_auto(GStrv) accepted = g_strsplit(gate->accept != NULL ? gate->accept : "", ",", -1);
     for (char **key = accepted; *key != NULL; key++)
         g_strstrip(*key);
+    for (enum version_id version = 0; version < VERSIONS; version++) /* so that each set is a change of its own */
+        tree_open(gate->trees[version], "fault-sets");
     struct config baseline = version_config(gate, BASELINE), current = version_config(gate, CURRENT);
     g_autoptr(GArray) differences = differences_find(baseline, current, no_settings);
     for (guint i = 0; i < differences->len; i++)
-        change_add(gate, &g_array_index(differences, struct difference, i), accepted);
+        if (!is_added_row(gate, &g_array_index(differences, struct difference, i)))
+            change_add(gate, &g_array_index(differences, struct difference, i), accepted);
     unchanged_keys_say(gate, accepted);
     g_clear_pointer(&baseline.filled, tree_free);
     g_clear_pointer(&current.filled, tree_free);

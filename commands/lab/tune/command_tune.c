@@ -290,7 +290,13 @@ static int tune_loaded(struct scenario *scenario, const GPtrArray *candidates, c
 static gboolean tune_arguments_valid(const struct tune_options *options)
 {
     const struct request *request = &options->request;
-    if (request->input.files->len != 1)
+    bool varies_faults = false;
+    for (const char **set = request->input.sets; *set != NULL; set++)
+        varies_faults |= g_str_has_prefix(*set, SCENARIO_VARY "faults");
+    if (varies_faults && request->input.faults != NULL)
+        cli_say(stderr,
+                "crashq: --faults replaces the scenario's faults, so they cannot be varied: remove that --vary\n");
+    else if (request->input.files->len != 1)
         cli_say(stderr, "crashq: tune takes one scenario; see 'crashq tune --help'\n");
     else if (request->seeds.runs < RUNS_MIN)
         cli_say(stderr, "crashq: tune needs at least %u runs to confirm a winner: raise --runs\n", RUNS_MIN);

@@ -153,7 +153,7 @@ const struct experiment *candidate_worst_cell(const struct candidate *candidate)
 static void worst_json(struct json *json, const struct candidate *candidate)
 {
     struct closest closest = closest_of(candidate);
-    if (closest.cell == NULL)
+    if (closest.cell == NULL || (closest.used == 0 && !closest.failed))
         return;
     json_open(json, "worst", '{');
     json_string(json, "fault_set", point_fault_set(closest.cell->scenario));

@@ -58,6 +58,13 @@ def test_stored_results_can_be_compared_and_be_the_baseline(crashq):
     crashq("compare", "v2.yaml", "--baseline", "gate")
 
 
+def test_the_standard_rows_of_a_stored_table_are_no_change(crashq):
+    file = crashq.write("s.yaml", re.sub(r"faults: .*\n", "", SHOP))
+    crashq("compare", file, "--faults", "process-dies", "--runs", 2, "--out", "table")
+    crashq("compare", file, "--baseline", "table")
+    assert crashq.result()["baseline"]["changes"] == [] and len(crashq.result()["matrix"]["fault_sets"]) == 2
+
+
 def test_a_stored_result_starts_no_program(crashq):
     crashq("run", crashq.write("v1.yaml", SHOP), "--out", "v1")
     crashq.write("v1/scenario.yaml", SHOP + "broker: {name: nats, workload: {command: touch started}}\n")
@@ -78,6 +85,13 @@ def test_a_stored_result_starts_no_program(crashq):
 def test_only_a_weaker_expectation_fails(crashq, old, new, weaker):
     versions = [SHOP.replace("{lost: 0, max-outage: 6s}", expect) for expect in (old, new)]
     assert len(found(gate(crashq, *versions, status=int(weaker)), "expectation")) == weaker
+
+
+def test_a_longer_threshold_and_a_looser_limit_of_one_set_are_weaker(crashq):
+    more = "measures: {min-outage: %s}\nfault-sets: {blip: {faults: [{at: 1s, delay: 50ms, for: 2s}], expect: {max-outage: %s}}}\n"
+    result = gate(crashq, SHOP + more % ("1s", "3s"), SHOP + more % ("2s", "4s"), status=1)
+    assert found(result, "expectation") == ["measures.min-outage", "max-outage at most 3s"]
+    gate(crashq, SHOP + more % ("1s", "3s"), SHOP + more % ("2s", "4s"), "--accept", ",".join(change["key"] for change in result["changes"]), status=0)
 
 
 def test_an_easier_failure_does_not_hide_a_regression(crashq):

@@ -58,6 +58,7 @@ def test_a_varied_value_replaces_that_of_set_in_the_chosen_variant(crashq):
 def test_tune_never_recommends_a_fault(crashq):
     done = crashq("tune", PAYMENTS, "--vary", "faults=zone-dies,gc-pause", "--minimize", "max-outage", status=2)
     assert "--faults" in done.stderr
+    crashq("tune", PAYMENTS, "--vary", "faults=zone-dies,gc-pause", "--faults", "upgrade", status=2)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
