@@ -11,15 +11,18 @@ void periods_append(GArray *periods, int64_t start_ns, int64_t end_ns)
     g_array_append_vals(periods, &(struct outage){.start_ns = start_ns, .end_ns = end_ns}, 1);
 }
 
-void periods_bridge(GArray *united, int64_t gap_ns)
+void periods_bridge(GArray *united, const GArray *parts, int64_t gap_ns)
 {
-    for (guint i = 1; i < united->len; i++) {
-        struct outage *earlier = &g_array_index(united, struct outage, i - 1);
-        int64_t next_ns = periods_at(united, i).start_ns;
-        if (next_ns - earlier->end_ns < gap_ns)
-            earlier->end_ns = next_ns;
+    g_autoptr(GArray) gaps = periods_new();
+    for (guint i = 0; i < parts->len; i++) {
+        struct time_span part = periods_at(parts, i);
+        guint whole = periods_first_after(united, part.start_ns);
+        if (whole > 0 && part.start_ns - periods_at(united, whole - 1).end_ns < gap_ns)
+            periods_append(gaps, periods_at(united, whole - 1).end_ns, part.start_ns);
+        if (whole + 1 < united->len && periods_at(united, whole + 1).start_ns - part.end_ns < gap_ns)
+            periods_append(gaps, part.end_ns, periods_at(united, whole + 1).start_ns);
     }
-    periods_unite(united);
+    periods_unite(g_array_append_vals(united, gaps->data, gaps->len));
 }
 
 void periods_add(GArray *united, int64_t start_ns, int64_t end_ns)

@@ -40,8 +40,8 @@ GArray *periods_new(void);
 void periods_append(GArray *periods, int64_t start_ns, int64_t end_ns);
 /* Returns the length of the union. A period is censored if one of its parts was. */
 int64_t periods_unite(GArray *periods);
-/* Joins the periods of a united list that are less than `gap_ns` apart. */
-void periods_bridge(GArray *united, int64_t gap_ns);
+/* `united` contains the `parts`. Extends each part to the neighbouring periods that are less than `gap_ns` away. */
+void periods_bridge(GArray *united, const GArray *parts, int64_t gap_ns);
 /* Adds a period to a united list. This is fastest near the end of the list. */
 void periods_add(GArray *united, int64_t start_ns, int64_t end_ns);
 /* The index of the first period that ends after this time. */

@@ -320,28 +320,26 @@ void unserved_jobs_add(const struct recorder *recorder, const struct job_record 
 
 /* ---- results ---- */
 
-/* Returns whether any period was long enough. */
-static bool long_periods_append(GArray *list, const GArray *periods, int64_t min_length_ns)
+static void long_periods_append(GArray *list, const GArray *periods, int64_t min_length_ns)
 {
-    guint before = list->len;
     for (guint i = 0; periods != NULL && i < periods->len; i++) {
         struct time_span span = periods_at(periods, i);
         if (span_ns(span) >= min_length_ns)
             periods_append(list, span.start_ns, span.end_ns);
     }
-    return list->len > before;
 }
 
-/* A series of failures ends with its last job, a moment before the next one begins to wait. So short gaps close. */
+/* A series of failures ends with its last job, a moment before the next one begins to wait. So short gaps next to
+ * unserved jobs close. Other outages stay apart: a failure must not change an outage at another time. */
 static void periods_merge(GArray *united, GArray *const *lists, guint count, int64_t min_length_ns)
 {
-    bool has_more = false;
+    g_autoptr(GArray) unserved = periods_new();
     for (guint i = 0; i < count; i++)
-        has_more |= long_periods_append(united, lists[i], min_length_ns);
-    if (!has_more)
+        long_periods_append(unserved, lists[i], min_length_ns);
+    if (unserved->len == 0)
         return;
-    periods_unite(united);
-    periods_bridge(united, min_length_ns);
+    periods_unite(g_array_append_vals(united, unserved->data, unserved->len));
+    periods_bridge(united, unserved, min_length_ns);
 }
 
 void unserved_periods_join(const struct recorder *recorder, uint32_t queue, enum shortfall kind, GArray *outages,
