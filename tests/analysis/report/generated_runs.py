@@ -47,6 +47,14 @@ def volatile_queue(system):
     system.fault("power-off", "n1")
 
 
+def volatile_backlog(system):
+    """Without an overload to report, the summary has room for a remedy."""
+    system.queue.update(durable=False)
+    system.busy(0.5)
+    system.faults += [{"at": system.ticks(20, 40), "stop": "consumer w", "restart": system.ticks(300)}]
+    system.fault("power-off", "n1")
+
+
 def wiped_disk(system):
     system.busy(1.5)
     system.fault("kill", "n1", disk="wipe")
@@ -215,7 +223,7 @@ def two_faults(system):
 FAILURES = [nothing_fails, no_messages, volatile_queue, wiped_disk, early_ack, early_confirm, queue_limit, failover, lost_majority,
             stopped_workers, frozen_worker, impatient_producer, overload, redelivery, active_copies, failing_jobs, unfinished_retries,
             slow_scale_up, retried_jobs, dead_letters, distant_worker, idle_queue, one_busy_partition, pipeline, slow_branch,
-            slow_dependency, retry_storm, two_queues, two_faults]
+            slow_dependency, retry_storm, two_queues, two_faults, volatile_backlog]
 
 
 def scenario_of(failure, rng):
