@@ -77,7 +77,8 @@ GArray *occurrences_of(const struct scenario *scenario, const struct measures *m
 GArray *harms_of(const struct scenario *scenario, const struct run_result *run);
 /* Puts the late jobs of the first `on-time` that fails in this run before the other harms, if there is one. */
 void late_harm_add(GArray *harms, const struct scenario *scenario, const struct run_result *run);
-/* How much of a harm another run has, at most its amount. AMOUNT_UNKNOWN: not all its outages are listed. */
+/* How much of a harm another run has, at most its amount. AMOUNT_UNKNOWN: not all its outages are listed, or its
+ * start-up hides the outage. */
 int64_t harm_amount_in(const struct harm *harm, const struct scenario *scenario, const struct run_result *run);
 /* How far an outage gets in a run. */
 struct reach {

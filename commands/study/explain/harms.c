@@ -188,6 +188,18 @@ static int64_t late_amount_in(const struct harm *harm, const struct run_result *
     return (int64_t)fmin(fmax(own, (double)harm->amount - (harm->whole - all)), (double)harm->amount);
 }
 
+/* A wait for the cluster's start-up is no outage, but any fault ends the start-up, even a harmless one. So an outage
+ * can vanish with a fault although its messages wait just as long. */
+static bool startup_hides(const struct harm *harm, const struct scenario *scenario, const struct measures *measures,
+                          int64_t amount)
+{
+    g_autofree char *path =
+        queue_measure_path(scenario, harm->queue, harm->kind == HARM_DELIVERY ? "startup.delivery" : "startup.publish");
+    const struct witness *end = measures_witness(measures, path);
+    int64_t hidden_ns = end != NULL ? MIN(end->time_ns, harm->end_ns) - harm->start_ns : 0;
+    return amount <= harm->amount / 2 && amount + hidden_ns > harm->amount / 2;
+}
+
 int64_t harm_amount_in(const struct harm *harm, const struct scenario *scenario, const struct run_result *run)
 {
     const struct measures *measures = run->measures;
@@ -212,6 +224,8 @@ int64_t harm_amount_in(const struct harm *harm, const struct scenario *scenario,
         const struct outage *outage = &g_array_index(outages, struct outage, i);
         amount += MAX(MIN(outage->end_ns, harm->end_ns) - MAX(outage->start_ns, harm->start_ns), 0);
     }
+    if (startup_hides(harm, scenario, measures, amount))
+        return AMOUNT_UNKNOWN;
     return outages->len < OUTAGES_LISTED || amount == harm->amount ? amount : AMOUNT_UNKNOWN;
 }
 

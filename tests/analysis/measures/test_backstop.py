@@ -215,6 +215,32 @@ def test_clients_that_look_for_the_first_leader_have_no_outage(crashq, replicati
     run(crashq, scenario, "--runs", 50, status=PASS)
 
 
+def test_a_harmless_fault_is_not_blamed_for_the_search_for_the_first_leader(crashq):
+    scenario = system({}, seed=2, duration="2s", cluster={"nodes": 2}, queues={name: {"replication": "passive"} for name in "ab"},
+                      producers={"web": {"queue": "b", "every": "20ms"}}, consumers={f"of-{name}": {"queue": name} for name in "ab"},
+                      faults=[{"at": "100ms", "stall": "consumer of-a", "for": "10ms"}])
+    harms = run(crashq, scenario, status=PASS)["summary"]["proof"]["harms"]
+    assert [(harm["of"], harm["queue"], harm["finding"]) for harm in harms] == [("delivery", "b", "unproved")]
+
+
+def publish_outages(crashq, producer, faults):
+    scenario = system({}, None, {"queue": "q", "every": "100ms"} | producer, duration="20s", measures={"min-outage": "500ms"}, faults=faults)
+    return [(period["start"], period["end"]) for period in run(crashq, scenario, status=PASS)["outage"]["publish"]["periods"]]
+
+
+def test_failed_publishes_do_not_join_outages_at_another_time(crashq):
+    pauses = [{"at": at, "pause": "n1", "for": "1s"} for at in ("2s", "3.3s")]
+    alone = publish_outages(crashq, {"deadline": "2s"}, pauses)
+    assert len(alone) == 2
+    assert publish_outages(crashq, {"deadline": "2s"}, [*pauses, {"at": "10s", "kill": "n1", "restart": "5s"}])[:-1] == alone
+
+
+def test_failed_publishes_join_the_wait_that_follows_them(crashq):
+    faults = [{"at": "5s", "power-off": "n1", "restart": "2s"}, {"at": "7s", "isolate": "n1", "for": "0.1s"}, {"at": "7.05s", "kill": "n1", "restart": "2s"}]
+    (start, end), = publish_outages(crashq, {"confirms": False}, faults)
+    assert start < 5.5 and end > 9
+
+
 def outcomes(crashq, generate, count):
     return {seed: run(crashq, generate(seed), status=(PASS, FAIL, UNSURE)) for seed in range(count)}
 
