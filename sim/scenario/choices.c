@@ -19,7 +19,7 @@
 #define STALE "workers get older messages, and a longer outage can still reach the limit"
 #define FALSE_ALARMS "a brief delay can be mistaken for a crash"
 #define SLOW_ALARMS "real failures are noticed later"
-#define THREE_COPIES "every message is stored and sent once for each replica"
+#define MORE_COPIES "replicas take more machines and traffic"
 #define DETECTION .up = {SLOW_ALARMS, MISTAKES}, .down = {FALSE_ALARMS, WAITS}
 
 /* clang-format off */
@@ -73,7 +73,7 @@ const struct choice choices[] = {
     {IN_PRODUCER, "idempotent", CHOICE_GUARANTEE, .order = "false|true",
      .up = {"the broker must track the sequence of each producer", DUPLICATES}},
     {IN_QUEUE, "replicas", CHOICE_GUARANTEE, .order = "1|2|3",
-     .up = {THREE_COPIES, "wiped no-fsync other-loss " WAITS}},
+     .up = {MORE_COPIES, "wiped no-fsync other-loss " WAITS}},
     {IN_CLUSTER, "offset-replicas", CHOICE_GUARANTEE, .order = "1|2|3",
      .up = {"each commit is stored three times", WAITS}},
 
@@ -143,10 +143,14 @@ const struct choice choices[] = {
      .down = {.cost = "the messages of a key lose their order"}},
     {IN_QUEUE, "priorities", CHOICE_GUARANTEE, .order = "1|*", .down = {.cost = "urgent messages wait in line"}},
 
+    {IN_CLUSTER, "nodes", CHOICE_CAPACITY, .order = "1|2|3",
+     .up = {MORE_COPIES, "wiped other-loss " ELECTION " " WAITS}},
     {IN_QUEUE, "replication", CHOICE_CAPACITY, .order = "none|passive|quorum",
-     .up = {THREE_COPIES ", and the queue needs a majority", "wiped no-fsync unavailable-drop " ELECTION " " WAITS}},
+     .up = {MORE_COPIES ", and the queue needs a majority",
+            "poison wiped no-fsync unavailable-drop " ELECTION " " WAITS}},
     {IN_QUEUE, "replication", CHOICE_CAPACITY, .order = "none|passive",
-     .up = {THREE_COPIES, "wiped no-fsync other-loss " WAITS}},
+     .up = {MORE_COPIES, "wiped no-fsync other-loss " WAITS}},
+    {IN_CLUSTER, "nodes", CHOICE_CAPACITY, .order = "3|4|5", .up = {MORE_COPIES, PUBLISH_WAITS}},
     {IN_AUTOSCALE, "max", CHOICE_CAPACITY, .up = {"more workers can run", BACKLOG}},
     {IN_CONSUMER, "count", CHOICE_CAPACITY, .up = {"the extra workers cost money", BACKLOG " jobs.slowest.buffered"}},
     {IN_QUEUE, "partitions", CHOICE_CAPACITY,

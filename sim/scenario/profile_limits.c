@@ -141,6 +141,7 @@ const struct broker_setting broker_settings[] = {
      .words = "manual=explicit auto=none", .flags = SETTING_OF_CONSUMER},
     /* stream.go: StreamMaxReplicas, in 2.9.10 and 2.10.0 */
     {"nats-*", "queues.*.replicas", "num_replicas", .place = "the stream", .most = 5, .flags = SETTING_OF_STREAM},
+    {"nats-*", "queues.*.replication", "num_replicas", "the stream", .words = "none=1 quorum=3"},
     {"nats-*", "cluster.client-detector.timeout", "ping interval", "the client, seconds", .step_ns = NS_PER_S,
      .flags = SETTING_OF_CLIENT},
     {"nats-*", "queues.*.ttl", "max_age", "the stream", "never=0", .step_ns = 1, .flags = SETTING_OF_STREAM},

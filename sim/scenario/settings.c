@@ -64,7 +64,9 @@ GArray *settings_of(const struct tree_node *tree)
 
 char *setting_value(const struct setting *setting)
 {
-    return setting->node != NULL ? tree_inline(setting->node) : g_strdup(setting->key->fallback);
+    if (setting->node == NULL)
+        return g_strdup(setting->key->fallback);
+    return setting->node->kind == TREE_TEXT ? g_strdup(setting->node->text) : tree_inline(setting->node);
 }
 
 char *durations_scaled(const char *text, double factor, int64_t *ret_longest_ns)

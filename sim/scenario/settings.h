@@ -17,7 +17,7 @@ struct setting {
  * stage's `publisher` have defaults that the tree lacks, so they are listed without a value. The tree must outlive the
  * list. Free it with g_array_unref(). */
 GArray *settings_of(const struct tree_node *tree);
-/* The value as --set takes it, or else the default. Free it with g_free(). */
+/* The value as --set takes it, without quotes, or else the default. Free it with g_free(). */
 char *setting_value(const struct setting *setting);
 /* Multiplies each duration in a text such as "uniform(5s..6s)", and rounds it to whole milliseconds unless it is
  * shorter. *ret_longest_ns is the longest one before that; 0: there is none. Free it with g_free(). */

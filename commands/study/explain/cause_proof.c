@@ -25,7 +25,9 @@
 
 enum {
     REPETITIONS_MAX = 32,
-    SINGLES_MAX = 6, /* suspects of step 2 */
+    SINGLES_MAX = 6,  /* suspects of step 2 */
+    BUDGET_SHARE = 5, /* the faults get this fraction of the usual budget, so that the later searches have the rest, */
+    RUNS_LEAST = 4,   /* or the events of so many runs */
 };
 #define BUSY_SATURATED 0.95
 
@@ -46,6 +48,7 @@ struct inquiry {
     struct proof *proof;
     GArray *repetitions; /* struct repetition */
     struct trials *trials;
+    guint64 events_max; /* of the repetitions */
     /* of the current harm */
     guint harm;
     bool *omitted; /* by occurrence: in the next repetition */
@@ -196,7 +199,9 @@ static const struct repetition *repetition_get(struct inquiry *inquiry, enum res
                               .resource = resource,
                               .pace = pace,
                               .until_ns = MAX(repetition_end_ns(inquiry), needed_ns)};
-    const struct run_result *result = proof->repetitions < REPETITIONS_MAX ? repetition_run(inquiry, &made) : NULL;
+    bool may_repeat =
+        proof->repetitions < REPETITIONS_MAX && proof->events + proof->run->totals.events <= inquiry->events_max;
+    const struct run_result *result = may_repeat ? repetition_run(inquiry, &made) : NULL;
     if (result == NULL)
         return NULL;
     proof->repetitions++;
@@ -535,6 +540,8 @@ void experiment_prove(struct experiment *experiment)
     g_autofree bool *omitted = g_new0(bool, proof->occurrences->len + 1);
     struct inquiry inquiry = {
         .experiment = experiment, .proof = proof, .repetitions = repetitions, .trials = trials, .omitted = omitted};
+    inquiry.events_max =
+        trials->multiple > 0 ? G_MAXUINT64 : MAX(trials->left / BUDGET_SHARE, RUNS_LEAST * proof->run->totals.events);
     harms_prove(&inquiry);
     forks_clear(&trials->forks);
     if (loss_is_worth_a_run(experiment, proof))

@@ -2,34 +2,39 @@
  *
  *   1. A witness is a failing run. The rules' remedy is tried on its seed, then each move that fits its symptoms,
  *      and some of them together. No move may weaken a guarantee.
- *   2. A plan that passes there is confirmed: on all seeds that are known to fail, with less margin, in a longer run,
- *      and on fresh seeds. No run may become overloaded, or do less work than it did before.
- *   3. If none is confirmed, the search goes on from the plan that came closest, with its failing run as the witness.
- *   4. Changes are dropped from a confirmed plan as long as the rest is confirmed, too. */
+ *   2. A plan that passes there must hold on all seeds that are known to fail, and in harder scenarios (fix_stress.h).
+ *      No run may become overloaded, or do less work than it did before.
+ *   3. Each change without which it still holds is dropped, and the rest must pass fresh seeds. A seed that refutes it
+ *      is known from then on, and step 2 is repeated, because that seed may need a change that was dropped.
+ *   4. If none is confirmed, the search goes on from the closest plan, with its failing run as the witness. */
 #include "commands/study/explain/fix_search.h"
 
 #include "analysis/result/json.h"
+#include "commands/study/explain/fix_stress.h"
 #include "commands/study/explain/loss_reasons.h"
 #include "commands/study/explain/symptoms.h"
+#include "sim/scenario/profile.h"
 #include "sim/scenario/scale.h"
 #include "sim/scenario/settings.h"
-#include "sim/scenario/value.h"
 
 enum {
     FRESH_EVENTS = 600000, /* for the fresh seeds of one plan, within the next two */
     FRESH_LEAST = 4,
     FRESH_USUAL = 20,
+    FRESH_OF_CAPACITY = 50, /* more capacity closes no gap, but only makes a failure less likely */
+    FRESH_PER_MARGIN_SEED = 6,
     FRESH_MAX = 1000, /* for a rare failure */
     KNOWN_MAX = 30,
     ROUNDS_MAX = 4,
-    LONGER = 2,
-    DROPS_MAX = 12, /* a longer plan keeps all its changes */
+    CHANGES_MAX = 4, /* a longer plan is a new design, not a fix */
 };
 #define LEFT_MOST 0.8 /* a plan is a step forward if no more than this is left of the failure */
 
 struct fix {
     GPtrArray *moves;
     GPtrArray *plan; /* NULL: none was confirmed */
+    GPtrArray *real; /* char*: its changes as settings of the profile's broker */
+    char *software;  /* that broker; NULL: there is no profile */
     GArray *seeds;   /* guint64, on which it passed */
     GArray *worse;   /* struct side_effect, in the first one */
     int64_t longer_ns;
@@ -44,7 +49,7 @@ struct search {
     const struct run_result *first; /* that failed */
     struct fix *fix;
     GArray *known; /* guint64: seeds that failed, with the scenario or with a plan */
-    guint64 fresh_seed, fresh_count;
+    struct seed_counts counts;
     bool out_of_budget;
 
     struct symptoms witness;
@@ -58,21 +63,14 @@ struct search {
 
 /* ---- judging a run ---- */
 
-static bool run_is_sound(const struct experiment *changed, const struct run_result *run)
-{
-    return run != NULL && run->failure == NULL && !properties_any(run_violated(changed, run));
-}
-
 /* The fix for a loss by a fault need not also cure an overload. But a higher limit only postpones an overflow. */
 static bool run_holds(const struct search *search, const struct experiment *changed, const struct run_result *run)
 {
     if (run_failed_expectation(changed, run) != NULL)
         return false;
-    if (!(result_value(run, "jobs.overload") > 0))
-        return true;
     const struct run_result *before = search->witness.run;
-    bool overflowed = result_value(before, "messages.lost_by_rule") > 0 || result_value(before, "messages.failed") > 0;
-    return result_value(before, "jobs.overload") > 0 && !overflowed && run_decides_expectations(changed->scenario, run);
+    return !run_is_overloaded(run) ||
+           (run_is_overloaded(before) && !run_overflowed(before) && run_decides_expectations(changed->scenario, run));
 }
 
 /* Only the command's own seeds have a run to compare with. */
@@ -85,7 +83,8 @@ static bool cheats(const struct search *search, const GPtrArray *plan, const str
     if (at == runs->len)
         return false;
     struct symptoms before = symptoms_of(search->experiment->scenario, runs->pdata[at]);
-    bool cheated = run_does_less(&before, after) || loss_was_dodged(&before, plan, after);
+    bool cheated =
+        run_does_less(&before, after) || loss_was_dodged(&before, plan, after) || poison_was_postponed(&before, after);
     symptoms_clear(&before);
     return cheated;
 }
@@ -103,10 +102,9 @@ static void step_offer(struct search *search, GPtrArray *plan, const struct symp
 struct confirmation {
     struct search *search;
     GPtrArray *plan;
-    char **sets;
-    const GArray *list;
+    bool is_whole; /* no change was dropped from it, so the search may go on from it */
     const struct experiment *changed;
-    GPtrArray *runs; /* with exactly these sets */
+    GPtrArray *runs;
     bool refuted;
 };
 
@@ -118,91 +116,143 @@ static void seed_remember(struct search *search, guint64 seed)
     g_array_append_val(search->known, seed);
 }
 
-/* A value with less margin can be invalid, which says nothing against the plan. */
-static bool confirmation_judge(void *context, guint index, struct experiment *changed, const struct run_result *run)
+static bool confirmation_judge(void *context, G_GNUC_UNUSED guint index, struct experiment *changed,
+                               const struct run_result *run)
 {
     struct confirmation *all = context;
-    bool is_stress = g_array_index(all->list, struct trial_spec, index).sets != all->sets;
+    struct search *search = all->search;
     all->refuted =
-        !(is_stress && changed == NULL) && !(run_is_sound(changed, run) && run_holds(all->search, changed, run));
-    if (is_stress || !run_is_sound(changed, run))
-        return !all->refuted;
+        !run_is_sound(changed, run) || !plan_is_real(all->plan, search->experiment->scenario, changed->scenario);
+    if (all->refuted)
+        return false;
     struct symptoms after = symptoms_of(changed->scenario, run);
-    if (cheats(all->search, all->plan, &after) || !run_decides_expectations(changed->scenario, run)) {
-        all->refuted = true;
-    } else if (run_failed_expectation(changed, run) != NULL) {
-        seed_remember(all->search, run->seed);
-        step_offer(all->search, all->plan, &after, 0);
-    }
+    bool is_void = cheats(search, all->plan, &after) || !run_decides_expectations(changed->scenario, run);
+    all->refuted = is_void || !run_holds(search, changed, run);
+    if (all->refuted)
+        seed_remember(search, run->seed);
+    if (all->is_whole && !is_void && run_failed_expectation(changed, run) != NULL)
+        step_offer(search, all->plan, &after, 0);
     symptoms_clear(&after);
     all->changed = changed;
     g_ptr_array_add(all->runs, (gpointer)(guintptr)run);
     return !all->refuted;
 }
 
-static void trial_add(GArray *list, const struct search *search, guint64 seed, char **sets, double length)
+static void trial_add(GArray *list, const struct search *search, guint64 seed, char **sets)
 {
-    struct trial_spec trial = {
-        .like = search->first, .later = seed - search->first->seed, .length = length, .sets = sets};
+    struct trial_spec trial = {.like = search->first, .later = seed - search->first->seed, .sets = sets};
     g_array_append_val(list, trial);
 }
 
-static char **longer_sets(const struct search *search, const GPtrArray *plan)
-{
-    char **sets = g_renew(char *, plan_sets(plan, false), plan->len + 2);
-    g_autofree char *duration = duration_text(search->fix->longer_ns);
-    sets[plan->len] = g_strconcat("duration=", duration, NULL);
-    sets[plan->len + 1] = NULL;
-    return sets;
-}
-
-static void fix_keep(struct search *search, GPtrArray *plan, const GPtrArray *runs)
+static void fix_keep(struct search *search, const struct confirmation *all)
 {
     struct fix *fix = search->fix;
-    g_clear_pointer(&fix->plan, g_ptr_array_unref);
-    g_clear_pointer(&fix->worse, g_array_unref);
-    fix->plan = g_ptr_array_ref(plan);
-    fix->worse = side_effects_of(search->first, runs->pdata[0]);
-    g_array_set_size(fix->seeds, 0);
-    for (guint i = 0; i < runs->len; i++)
-        g_array_append_val(fix->seeds, ((const struct run_result *)runs->pdata[i])->seed);
+    const struct scenario *changed = all->changed->scenario;
+    fix->plan = g_ptr_array_ref(all->plan);
+    fix->worse = side_effects_of(search->first, all->runs->pdata[0]);
+    for (guint i = 0; i < all->runs->len; i++)
+        g_array_append_val(fix->seeds, ((const struct run_result *)all->runs->pdata[i])->seed);
+    fix->real = plan_real_settings(fix->plan, changed);
+    fix->software = changed->profile != NULL ? g_strdup(changed->profile->title) : NULL;
 }
 
-/* A fresh seed that has refuted a plan is known from then on, and another one takes its place. */
-static bool plan_confirm(struct search *search, GPtrArray *plan)
+/* A failure that occurs in one of n runs is likely to show in 3 n fresh ones. */
+static guint64 fresh_count(const struct search *search, guint64 usual_most)
 {
-    g_auto(GStrv) sets = plan_sets(plan, false), tight = plan_sets(plan, true), longer = longer_sets(search, plan);
+    const struct seed_counts *counts = &search->counts;
+    guint64 affordable = events_affordable(search->first, FRESH_EVENTS) / MAX(search->first->totals.events, 1);
+    guint64 usual = CLAMP(affordable, FRESH_LEAST, usual_most);
+    return MAX(usual, MIN(MIN(3 * counts->runs / counts->failed, counts->runs), FRESH_MAX));
+}
+
+static guint stress_seeds(const struct search *search)
+{
+    return (guint)CLAMP(fresh_count(search, FRESH_USUAL) / FRESH_PER_MARGIN_SEED, 1, STRESS_SEEDS_MAX);
+}
+
+static bool adds_capacity(const GPtrArray *plan)
+{
+    bool adds = false;
+    for (guint i = 0; i < plan->len; i++)
+        adds |= change_at(plan, i)->choice->role == CHOICE_CAPACITY && change_at(plan, i)->choice->order == NULL;
+    return adds;
+}
+
+/* Runs the known seeds, and then so many fresh ones. With fresh ones, a plan that holds becomes the fix. */
+static enum plan_outcome seeds_test(struct search *search, GPtrArray *plan, bool is_whole, guint64 fresh)
+{
+    g_auto(GStrv) sets = plan_sets(plan, false);
     g_autoptr(GArray) list = g_array_new(FALSE, FALSE, sizeof(struct trial_spec));
-    guint64 fresh_seed = search->fresh_seed;
+    guint64 fresh_seed = search->counts.first + search->counts.runs;
     for (guint i = 0; i < search->known->len; i++) {
-        trial_add(list, search, g_array_index(search->known, guint64, i), sets, 1);
+        trial_add(list, search, g_array_index(search->known, guint64, i), sets);
         fresh_seed = MAX(fresh_seed, g_array_index(search->known, guint64, i) + 1);
     }
-    if (g_strv_length(tight) > plan->len)
-        trial_add(list, search, search->first->seed, tight, 1);
-    trial_add(list, search, search->first->seed, longer, LONGER);
-    for (guint64 i = 0; i < search->fresh_count; i++)
-        trial_add(list, search, fresh_seed + i, sets, 1);
+    for (guint64 i = 0; i < fresh; i++)
+        trial_add(list, search, fresh_seed + i, sets);
     g_autoptr(GPtrArray) runs = g_ptr_array_new();
-    struct confirmation all = {search, plan, sets, list, .runs = runs};
-    bool complete = trials_judge(search->trials, list, confirmation_judge, &all);
-    search->out_of_budget |= !complete && !all.refuted;
-    if (!complete && !all.refuted && search->fix->plan == NULL)
-        search->fix->unconfirmed = g_ptr_array_ref(plan);
-    bool holds = complete && trials_status(all.changed, runs) == EXIT_HELD;
-    if (holds)
-        fix_keep(search, plan, runs);
-    return holds;
+    struct confirmation all = {search, plan, is_whole, .runs = runs};
+    if (!trials_judge(search->trials, list, confirmation_judge, &all))
+        return all.refuted ? PLAN_REFUTED : PLAN_UNDECIDED;
+    if (fresh > 0 && trials_status(all.changed, runs) != EXIT_HELD)
+        return PLAN_REFUTED;
+    if (fresh > 0)
+        fix_keep(search, &all);
+    return PLAN_HOLDS;
 }
 
-static void plan_shorten(struct search *search)
+static enum plan_outcome plan_test(struct search *search, GPtrArray *plan, bool is_whole)
 {
-    for (guint i = search->fix->plan->len;
-         i-- > 0 && search->fix->plan->len > 1 && search->fix->plan->len <= DROPS_MAX;) {
-        g_autoptr(GPtrArray) rest = plan_join(search->fix->plan, NULL);
-        g_ptr_array_remove_index(rest, i);
-        plan_confirm(search, rest);
+    enum plan_outcome outcome = seeds_test(search, plan, is_whole, 0);
+    return outcome == PLAN_HOLDS
+               ? plan_stress(search->trials, search->experiment, search->first, plan, stress_seeds(search))
+               : outcome;
+}
+
+/* Replaces a plan that holds by a part of it that needs each of its changes. A change can be needed only to make up for
+ * another one, so each drop starts the round anew. */
+static enum plan_outcome plan_shorten(struct search *search, GPtrArray **plan)
+{
+    for (guint needed = 0, at = (*plan)->len; needed < (*plan)->len && (*plan)->len > 1;) {
+        at = (at + (*plan)->len - 1) % (*plan)->len;
+        g_autoptr(GPtrArray) rest = plan_join(*plan, NULL);
+        g_ptr_array_remove_index(rest, at);
+        enum plan_outcome outcome = plan_test(search, rest, false);
+        if (outcome == PLAN_UNDECIDED)
+            return outcome;
+        needed = outcome == PLAN_HOLDS ? 0 : needed + 1;
+        if (outcome == PLAN_HOLDS) {
+            g_ptr_array_unref(*plan);
+            *plan = g_steal_pointer(&rest);
+        }
     }
+    return PLAN_HOLDS;
+}
+
+/* Steps 2 and 3, once. */
+static enum plan_outcome plan_attempt(struct search *search, GPtrArray *whole, bool may_shorten)
+{
+    g_autoptr(GPtrArray) plan = g_ptr_array_ref(whole);
+    enum plan_outcome outcome = plan_test(search, whole, true);
+    if (outcome == PLAN_HOLDS && (may_shorten || whole->len > CHANGES_MAX))
+        outcome = plan_shorten(search, &plan);
+    if (outcome != PLAN_HOLDS)
+        return outcome;
+    guint64 fresh = fresh_count(search, adds_capacity(plan) ? FRESH_OF_CAPACITY : FRESH_USUAL);
+    return plan->len <= CHANGES_MAX ? seeds_test(search, plan, plan == whole, fresh) : PLAN_REFUTED;
+}
+
+static void plan_confirm(struct search *search, GPtrArray *plan, bool may_shorten)
+{
+    enum plan_outcome outcome = PLAN_REFUTED;
+    for (guint attempt = 0, known = 0; outcome == PLAN_REFUTED && known < search->known->len && attempt < plan->len;
+         attempt++) {
+        known = search->known->len;
+        outcome = plan_attempt(search, plan, may_shorten);
+    }
+    search->out_of_budget = outcome == PLAN_UNDECIDED;
+    if (search->out_of_budget)
+        search->fix->unconfirmed = g_ptr_array_ref(plan);
 }
 
 /* ---- one round ---- */
@@ -241,7 +291,7 @@ static bool search_has_ended(const struct search *search)
     return search->fix->plan != NULL || search->out_of_budget || cli_interrupted();
 }
 
-static void plans_try(struct search *search, const GPtrArray *plans)
+static void plans_try(struct search *search, const GPtrArray *plans, bool may_shorten)
 {
     g_autoptr(GPtrArray) sets = g_ptr_array_new_with_free_func((GDestroyNotify)g_strfreev);
     for (guint i = 0; i < plans->len; i++)
@@ -250,11 +300,11 @@ static void plans_try(struct search *search, const GPtrArray *plans)
     while (all.passed && all.next < plans->len && !search_has_ended(search)) {
         g_autoptr(GArray) list = g_array_new(FALSE, FALSE, sizeof(struct trial_spec));
         for (guint i = all.first = all.next; i < plans->len; i++)
-            trial_add(list, search, search->witness.run->seed, sets->pdata[i], 1);
+            trial_add(list, search, search->witness.run->seed, sets->pdata[i]);
         all.passed = false;
         search->out_of_budget = !trials_judge(search->trials, list, screening_judge, &all) && !all.passed;
         if (all.passed)
-            plan_confirm(search, plans->pdata[all.next - 1]);
+            plan_confirm(search, plans->pdata[all.next - 1], may_shorten);
     }
     for (guint i = all.next; search->fix->plan == NULL && i < plans->len; i++)
         g_ptr_array_add(search->fix->untested, g_ptr_array_ref(plans->pdata[i]));
@@ -271,7 +321,7 @@ static void remedy_try(struct search *search)
             plan_add(remedy, search->fix->moves->pdata[i]);
     }
     if (remedy->len > 0)
-        plans_try(search, &(GPtrArray){(gpointer[]){remedy}, 1});
+        plans_try(search, &(GPtrArray){(gpointer[]){remedy}, 1}, false);
 }
 
 enum family { FAMILY_GUARANTEES, FAMILY_WAITS, FAMILY_OTHERS };
@@ -323,9 +373,7 @@ static void rounds_run(struct search *search)
         if (search->fix->plan != NULL)
             break;
         g_autoptr(GPtrArray) plans = plans_propose(search, held);
-        plans_try(search, plans);
-        if (search->fix->plan != NULL)
-            plan_shorten(search);
+        plans_try(search, plans, true);
         if (search_has_ended(search) || search->closest.plan == NULL)
             break;
         g_ptr_array_unref(held);
@@ -336,14 +384,6 @@ static void rounds_run(struct search *search)
 }
 
 /* ---- the search ---- */
-
-/* A failure that occurs in one of n runs is likely to show in 3 n fresh ones. */
-static guint64 fresh_count(const struct run_result *first, struct seed_counts counts)
-{
-    guint64 usual =
-        CLAMP(events_affordable(first, FRESH_EVENTS) / MAX(first->totals.events, 1), FRESH_LEAST, FRESH_USUAL);
-    return MAX(usual, MIN(MIN(3 * counts.runs / counts.failed, counts.runs), FRESH_MAX));
-}
 
 struct fix *fix_find(struct trials *trials, const struct experiment *experiment, const struct seed_counts *counts)
 {
@@ -365,11 +405,11 @@ struct fix *fix_find(struct trials *trials, const struct experiment *experiment,
     struct fix *fix = g_new(struct fix, 1);
     *fix = (struct fix){.moves = moves_of(scenario),
                         .seeds = g_array_new(FALSE, FALSE, sizeof(guint64)),
-                        .longer_ns = MIN(LONGER * scenario->duration_ns, DURATION_MAX_NS),
+                        .longer_ns = longer_run_ns(scenario),
                         .untested = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref)};
-    struct search search = {
-        trials, experiment, first, fix, known, own.first + own.runs, .fresh_count = fresh_count(first, own)};
-    guint64 runs = trials->runs, events = trials->events, needed = known->len + LONGER + search.fresh_count;
+    struct search search = {trials, experiment, first, fix, known, .counts = own};
+    guint64 runs = trials->runs, events = trials->events;
+    guint64 needed = known->len + LONGER + stress_seeds(&search) + fresh_count(&search, FRESH_USUAL);
     search.out_of_budget =
         !trials_afford(trials, (double)needed * (double)first->totals.events); /* it only lists its plans */
     rounds_run(&search);
@@ -388,6 +428,8 @@ void fix_free(struct fix *fix)
     if (fix == NULL)
         return;
     g_clear_pointer(&fix->plan, g_ptr_array_unref);
+    g_clear_pointer(&fix->real, g_ptr_array_unref);
+    g_free(fix->software);
     g_clear_pointer(&fix->unconfirmed, g_ptr_array_unref);
     g_clear_pointer(&fix->worse, g_array_unref);
     g_ptr_array_unref(fix->untested);
@@ -425,6 +467,10 @@ void fix_json(struct json *json, const struct fix *fix)
     json_unsigned(json, "first_seed", g_array_index(fix->seeds, guint64, 0));
     json_unsigned(json, "runs", fix->seeds->len);
     plan_json(json, fix->plan);
+    if (fix->real->len > 0) {
+        json_string(json, "software", fix->software);
+        json_texts(json, "settings", fix->real);
+    }
     json_open(json, "seeds", '[');
     for (guint i = 0; i < fix->seeds->len; i++)
         json_unsigned(json, NULL, g_array_index(fix->seeds, guint64, i));

@@ -9,9 +9,8 @@
 #include "sim/scenario/settings.h"
 #include "sim/scenario/value.h"
 
-enum { STEPS = 3 };
-#define MARGIN 1.25                     /* a value must also pass if it is this much closer to the old one, */
-#define WORK_MARGIN 1.1                 /* and a number of workers if their jobs take this much longer */
+enum { STEPS = 3, NODES_LEAST = 3 };
+#define MARGIN 1.25                     /* a value must also pass if it is this much closer to the old one */
 #define WAIT_LEAST_NS (100 * NS_PER_MS) /* a shorter timeout would not survive the pauses of a real machine */
 
 /* ---- values ---- */
@@ -63,6 +62,17 @@ bool plan_is_real(const GPtrArray *plan, const struct scenario *scenario, const 
     return evidence_lack(changed) == NULL || g_strcmp0(evidence_lack(changed), evidence_lack(scenario)) == 0;
 }
 
+GPtrArray *plan_real_settings(const GPtrArray *plan, const struct scenario *changed)
+{
+    GPtrArray *texts = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < plan->len; i++) {
+        g_autofree char *text = profile_setting_text(changed, change_at(plan, i)->path, change_at(plan, i)->to);
+        if (text != NULL && !g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL))
+            g_ptr_array_add(texts, g_steal_pointer(&text));
+    }
+    return texts;
+}
+
 /* ---- moves ---- */
 
 static void change_free(void *data)
@@ -80,17 +90,13 @@ static bool counts_workers(const struct setting *setting)
     return setting->key->place == IN_CONSUMER && g_str_equal(setting->key->name, "count");
 }
 
+/* Workers get their margin from a higher load (fix_stress.h). */
 static char *tighter_set(const struct setting *setting, const struct change *change)
 {
-    if (counts_workers(setting)) {
-        g_autofree char *slower = quantity_scaled(tree_get(setting->map, "service")->text, WORK_MARGIN);
-        g_autofree char *group = g_strndup(change->path, strlen(change->path) - strlen("count"));
-        return slower != NULL ? g_strconcat(group, "service=", slower, NULL) : NULL;
-    }
     bool up = change->direction == &change->choice->up;
     g_autofree char *nearer =
         change->choice->order == NULL ? quantity_scaled(change->to, up ? 1 / MARGIN : MARGIN) : NULL;
-    bool has_margin = nearer != NULL && !g_str_equal(change->choice->name, "partitions");
+    bool has_margin = nearer != NULL && !counts_workers(setting) && !g_str_equal(change->choice->name, "partitions");
     return has_margin ? g_strconcat(change->path, "=", nearer, NULL) : NULL;
 }
 
@@ -110,13 +116,19 @@ static void change_add(GPtrArray *move, const struct scenario *scenario, const s
         change_free(added);
 }
 
+static const struct choice *choice_named(const char *name)
+{
+    const struct choice *choice = choices;
+    while (!g_str_equal(choice->name, name))
+        choice++;
+    return choice;
+}
+
 /* A member of a log's group works only if it has a partition. */
 static void partitions_add(GPtrArray *move, const struct scenario *scenario, const GArray *settings,
                            const struct setting *count, const char *workers)
 {
-    const struct choice *choice = choices;
-    while (!g_str_equal(choice->name, "partitions"))
-        choice++;
+    const struct choice *choice = choice_named("partitions");
     for (guint i = 0; i < settings->len; i++) {
         const struct setting *one = &g_array_index(settings, struct setting, i);
         bool is_changed = false;
@@ -125,6 +137,22 @@ static void partitions_add(GPtrArray *move, const struct scenario *scenario, con
         if (g_str_equal(one->key->name, choice->name) && g_str_equal(one->entry, tree_get(count->map, "queue")->text) &&
             !is_changed && g_ascii_strtod(one->node->text, NULL) < g_ascii_strtod(workers, NULL))
             change_add(move, scenario, one, (struct change){.to = g_strdup(workers), NULL, choice, &choice->up});
+    }
+}
+
+/* Each replica needs a node, and a queue that becomes replicated needs three to survive the loss of one. */
+static void nodes_add(GPtrArray *move, const struct scenario *scenario, const GArray *settings)
+{
+    const struct change *first = change_at(move, 0);
+    const struct choice *choice = choice_named("nodes");
+    bool replicates =
+        g_str_equal(first->choice->name, "replication") || g_str_has_suffix(first->choice->name, "replicas");
+    for (guint i = 0; replicates && scenario->node_count < NODES_LEAST && i < settings->len; i++) {
+        const struct setting *one = &g_array_index(settings, struct setting, i);
+        g_autofree char *from = one->key == key_find(choice->place, choice->name) ? setting_value(one) : NULL;
+        if (from != NULL)
+            change_add(move, scenario, one,
+                       (struct change){.to = word_moved(choice, from, true), NULL, choice, &choice->up});
     }
 }
 
@@ -153,6 +181,8 @@ static GPtrArray *move_new(const struct scenario *scenario, const GArray *settin
         if (counts_workers(one) && to != NULL)
             partitions_add(move, scenario, settings, one, to);
     }
+    if (move->len > 0)
+        nodes_add(move, scenario, settings);
     return move;
 }
 

@@ -82,6 +82,12 @@ static const struct tree_node *written_tree(struct trial_cache *cache)
     return cache->written;
 }
 
+const struct tree_node *trial_cache_written_tree(struct trial_cache *cache)
+{
+    G_GNUC_UNUSED g_autoptr(GMutexLocker) locker = g_mutex_locker_new(&cache->loading);
+    return written_tree(cache);
+}
+
 const struct tree_node *trial_cache_tree(struct trial_cache *cache)
 {
     if (cache->scenario->tree != NULL)

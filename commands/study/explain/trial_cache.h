@@ -10,7 +10,8 @@ struct trial_cache *trial_cache_new(const struct scenario *scenario, const struc
 struct trial_cache *trial_cache_ref(struct trial_cache *cache);
 void trial_cache_unref(struct trial_cache *cache);
 
-/* The scenario with all defaults. */
+/* The scenario as a file of its own: as it was written, and with all defaults. */
+const struct tree_node *trial_cache_written_tree(struct trial_cache *cache);
 const struct tree_node *trial_cache_tree(struct trial_cache *cache);
 /* An experiment without results, for the scenario with these arguments of --set. NULL: it is invalid. */
 struct experiment *trial_cache_experiment(struct trial_cache *cache, char **sets);

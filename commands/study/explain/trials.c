@@ -125,6 +125,11 @@ static struct trial_cache *cache_of(struct trials *trials)
     return trials->cache;
 }
 
+const struct tree_node *trials_written_tree(struct trials *trials)
+{
+    return trial_cache_written_tree(cache_of(trials));
+}
+
 const struct tree_node *trials_tree(struct trials *trials)
 {
     return trial_cache_tree(cache_of(trials));

@@ -60,7 +60,8 @@ guint64 events_affordable(const struct run_result *run, double events);
 
 /* ---- trials ---- */
 
-/* The scenario with all defaults. It lasts until trials_clear(), like the next one. */
+/* The scenario as it was written, and with all defaults. These and the next one last until trials_clear(). */
+const struct tree_node *trials_written_tree(struct trials *trials);
 const struct tree_node *trials_tree(struct trials *trials);
 /* The scenario that `crashq run` has with these further arguments of --set ("PATH=VALUE", ending with NULL). So a
  * default that depends on a changed key changes with it. NULL: it is invalid. */

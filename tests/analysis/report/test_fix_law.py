@@ -6,7 +6,7 @@ import random
 
 from generated_runs import FAILURES, scenario_of
 from sentences import apply, number
-from test_run_sentences import TEMPLATES, Run
+from test_run_sentences import TEMPLATES, Run, remedy
 
 COUNT = 300 if os.environ.get("FULL_SIZE") else 4
 
@@ -39,3 +39,14 @@ def test_causes_and_fixes_hold(crashq):
     assert not wrong, f"{len(wrong)} sentences are wrong:\n" + "\n".join(wrong[:60])
     assert fixes >= COUNT / 5  # no setting can meet most of these expectations
     assert len(unlucky) <= fixes / 10
+
+
+def test_a_loss_that_fails_no_expectation_gets_the_usual_remedy(crashq):
+    scenario = {"duration": "10s", "queues": {"q": {}}, "producers": {"p": {"queue": "q", "rate": "20/s", "messages": 50}},
+                "consumers": {"w": {"queue": "q", "ack": "auto", "service": "100ms"}},
+                "faults": [{"at": "2s", "kill": "consumer w", "restart": "100ms"}]}
+    run = Run(crashq, scenario, 1)
+    assert run.status == 0
+    for sentence in run.sentences:
+        apply(TEMPLATES, run, sentence[0].lower() + sentence[1:].removesuffix("."))
+    assert remedy in run.used

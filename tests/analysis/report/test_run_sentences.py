@@ -461,4 +461,4 @@ def test_each_sentence_is_true_of_its_runs(crashq):
             used |= run.used
     assert not wrong, f"{len(wrong)} sentences are wrong:\n" + "\n".join(wrong[:60])
     # These are rare, so test_explanations.py, test_failing_work.py, test_fix_law.py and test_plain_output.py have cases for them.
-    assert used | {remains, failing_work, loss_event, held, fell_behind} == {*TEMPLATES, *CAUSES}
+    assert used | {remains, remedy, failing_work, loss_event, held, fell_behind} == {*TEMPLATES, *CAUSES}

@@ -154,7 +154,7 @@ def test_a_change_that_fails_in_a_longer_run_is_no_fix(crashq):
 def test_more_workers_are_no_fix_for_a_loss_that_they_only_outrun(crashq):
     text = scenario(consumer="service: 150ms, prefetch: 1", faults="{at: 3025ms, kill: n1, disk: wipe, restart: 1s}", load="every: 100ms",
                     expect="lost: 0, on-time: 90% within 2s")
-    assert fix_of(crashq, text)[0] == {}
+    assert fix_of(crashq, text)[0] == {"queues.q.replication": "passive", "cluster.nodes": "3", "consumers.c.count": "2"}
     crashq("run", "s.yaml", "--set", "consumers.c.count=4", "--runs", 5, status=3)
     scorecard = crashq.result()["scorecard"]
     assert scorecard["lost"]["hits"] == 0 and scorecard["forgotten"]["hits"] == 5
@@ -183,7 +183,7 @@ def test_the_reason_keeps_its_place_before_the_fix(crashq):
     text = scenario("kind: log, partitions: 2", consumer="service: 150ms, commit: manual, poll-timeout: 5s", load="rate: 4/s", duration="60s",
                     faults="{at: 5s, overload: producer p, factor: 6, for: 5s}", expect="duplicated: 0, on-time: 99% within 30s")
     printed = fix_of(crashq, text)[1]
-    assert re.search(r"the rate of p.1 changed.*\n.*exceeded its 'poll-timeout'.*\nWith --set consumers.c.poll-timeout=", printed)
+    assert re.search(r"the rate of p.1 changed.*\n.*exceeded its 'poll-timeout'.*\nWith --set consumers.c.poll-records=", printed)
 
 
 def test_the_times_of_other_jobs_do_not_explain_one_producer(crashq):

@@ -8,7 +8,7 @@ import pytest
 from advice import CASES, SHIPPED
 
 
-@pytest.mark.parametrize("budget", [[], ["--rerun-budget", 30]], ids=["the usual budget", "a budget that ends"])
+@pytest.mark.parametrize("budget", [[], ["--rerun-budget", 33]], ids=["the usual budget", "a budget that ends"])
 def test_the_result_does_not_depend_on_the_threads(crashq, budget):
     for jobs in 1, 5:
         crashq("run", CASES / "wrong-fix.yaml", *budget, "--jobs", jobs, "--out", f"jobs-{jobs}", status=1)
