@@ -5,7 +5,7 @@ import os
 import random
 
 FULL = os.environ.get("FULL_SIZE") == "1"
-SEEDS = range(1000, 1100) if FULL else range(int(os.environ.get("PAIRS", 3)))
+SEEDS = range(2000, 2100) if FULL else range(int(os.environ.get("PAIRS", 3)))
 FAULTS = "machine-dies,workers-restart"
 
 
@@ -49,6 +49,8 @@ def gates(crashq, changes):
     for seed in SEEDS:
         old = system(random.Random(seed))
         key, value = changes[seed % len(changes)]
+        if key == "producers.web.persistent":  # a quorum queue ignores it
+            old["queues"]["orders"]["replication"] = "passive"
         faults = FAULTS + (",all-machines" if key == "cluster.boot-time" else "")
         crashq("compare", crashq.write("new.yaml", changed(old, key, value)), "--baseline", crashq.write("old.yaml", old), "--faults", faults,
                "--jobs", 1, status=(0, 1, 3))
