@@ -232,6 +232,12 @@ static bool delivery_wait_counts(const struct recorder *recorder, struct message
     return span_ns(span) >= serving->thresholds.least_ns;
 }
 
+/* A prompt first delivery shows that the consumers had found the leader in time, unless it can overtake others. */
+bool first_delivery_may_be_late(const struct queue_traffic *traffic, int64_t wait_ns)
+{
+    return wait_ns >= traffic->serving.thresholds.least_ns || traffic->ranked || traffic->counts.logs;
+}
+
 /* Consumers that first try another node back off before they find the leader. The cold start of an autoscaler is not
  * part of the start-up, because it recurs. */
 static bool awaits_first_consumer(const struct recorder *recorder, const struct message_wait *wait)

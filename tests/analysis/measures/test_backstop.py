@@ -215,6 +215,14 @@ def test_clients_that_look_for_the_first_leader_have_no_outage(crashq, replicati
     run(crashq, scenario, "--runs", 50, status=PASS)
 
 
+def test_the_start_up_hides_no_wait_after_a_prompt_first_delivery(crashq):
+    """One producer cannot send for a while, but the consumer has already received a message of the other one."""
+    scenario = system({}, None, {"queue": "b", "rate": "10/s", "count": 2, "confirms": False}, seed=8, duration="1s", cluster={"nodes": 3},
+                      queues={name: {"replication": "passive"} for name in "ab"}, consumers={f"of-{name}": {"queue": name} for name in "ab"})
+    outage = run(crashq, scenario, status=PASS)["outage"]
+    assert outage["delivery"]["longest"] >= outage["publish"]["longest"] > 0
+
+
 def test_a_harmless_fault_is_not_blamed_for_the_search_for_the_first_leader(crashq):
     scenario = system({}, seed=2, duration="2s", cluster={"nodes": 2}, queues={name: {"replication": "passive"} for name in "ab"},
                       producers={"web": {"queue": "b", "every": "20ms"}}, consumers={f"of-{name}": {"queue": name} for name in "ab"},
