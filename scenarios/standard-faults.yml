@@ -5,7 +5,8 @@
 #
 # crashq fills in these placeholders, in the same way for all designs:
 #
-#   T            a unit of time that outlasts the scenario's slowest failover. Times count from shortly before the peak load
+#   T            a unit of time that outlasts the scenario's slowest failover. With `needs-detector: false`, it is 10 s
+#                if that is shorter, and enough for the jobs and for a failover after a kill. Times count from shortly before the peak load
 #   $leader      the leader of the busiest queue. In an active queue, it is one of the replicas
 #   $follower    another replica of that queue
 #   $replicas    each of its replicas
@@ -20,6 +21,7 @@
 fault-sets:
   process-dies:
     description: the leader is killed
+    needs-detector: false
     faults: [{at: uniform(0.4T..0.6T), kill: $leader, restart: 1T}]
   machine-dies:
     description: the leader loses power
@@ -32,12 +34,15 @@ fault-sets:
     faults: [{at: uniform(0.4T..0.6T), partition: [[$leader, $producers], [all, $consumers]], for: 1T}]
   slow-network:
     description: +100 ms on all links
+    needs-detector: false
     faults: [{at: uniform(0.4T..0.6T), delay: 100ms, for: 1T}]
   packet-loss:
     description: 10 % on all links
+    needs-detector: false
     faults: [{at: uniform(0.4T..0.6T), packet-loss: 10%, for: 1T}]
   slow-follower:
     description: +300 ms on its links
+    needs-detector: false
     faults: [{at: uniform(0.4T..0.6T), delay: 300ms, of: $follower, for: 1T}]
   two-machines:
     description: they lose power in turn
@@ -50,12 +55,14 @@ fault-sets:
     faults: [{at: uniform(0.45T..0.5T), power-off: all, restart: 0.2T}]
   workers-restart:
     description: while a node is down
+    needs-detector: false
     prepare: [{at: 0.2T, stall: $stallable, for: 0.3T}]
     faults:
       - {at: uniform(0.45T..0.5T), kill: $leader, restart: 1.3T}
       - {at: 1.5T, stop: $consumers, restart: 0.05T}
   disks-replaced:
     description: one node after the other
+    needs-detector: false
     prepare: [{at: 0.2T, stall: $stallable, for: 1.5T}]
     faults: [{at: uniform(0.4T..0.45T), kill: $replicas, in-turn: true, disk: wipe, restart: 0.02T}]
   zone-dies:

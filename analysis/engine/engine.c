@@ -4,6 +4,7 @@
 
 #include <gsl/gsl_errno.h>
 
+#include "analysis/text/measure_traits.h"
 #include "analysis/text/severity.h"
 #include "sim/scenario/tables.h"
 #include "sim/world/event.h"
@@ -16,6 +17,7 @@ void engine_init(void)
         .faults = fault_kinds,
         .measures = measure_rows,
         .harms = harm_names(),
+        .covers_window = measure_covers_window,
         .events = event_rows,
         .event_count = EVENT_KINDS,
     };

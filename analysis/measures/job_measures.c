@@ -30,8 +30,10 @@ static void job_closed(void *context, const struct job_record *record, const str
     const struct recorder *recorder = context;
     if (recorder->guest != UINT32_MAX)
         return;
-    job_totals_add(recorder->job_totals, record, job);
-    unserved_jobs_add(recorder, record, job);
+    FOR_COPIES(recorder, job->due_ns, due_ns) {
+        job_totals_add(recorder->job_totals, record, job);
+        unserved_jobs_add(recorder, record, job);
+    }
     if (recorder->usage != NULL)
         attempt_usage_job(recorder->usage, record);
     if (recorder->failing_work != NULL)

@@ -93,13 +93,15 @@ static void branch_finished(struct recorder *recorder, int64_t now_ns, const str
     timeline_consumed(recorder->timeline, now_ns, latency_ns);
     if (!recorder_counts(recorder, due_ns))
         return;
-    recorder->consumed_in_load += now_ns <= recorder->scenario->duration_ns;
     if (latency_ns >= histogram_max_ns(pipeline->latency))
         pipeline->slowest = (struct witness){.time_ns = due_ns, .message = *message};
-    histogram_add(pipeline->latency, latency_ns);
     struct group_tally *group = groups_producer_tally(recorder, job->source);
-    if (group != NULL)
-        groups_sample_add(&group->latency[LATENCY_COMPLETION].measured, latency_ns);
+    FOR_COPIES(recorder, due_ns, copy_ns) {
+        recorder->consumed_in_load += now_ns <= recorder->scenario->duration_ns;
+        histogram_add(pipeline->latency, latency_ns);
+        if (group != NULL)
+            groups_sample_add(&group->latency[LATENCY_COMPLETION].measured, latency_ns);
+    }
 }
 
 /* A duplicate of unknown origin counts for every producer group, so that no expectation can miss it. */

@@ -1,5 +1,7 @@
 /* Writes the caveats below the main table (scorecard) in the report of a run, for example that a fault was cut short.
  * The note that is most likely to change the user's decision comes first. */
+#include <math.h>
+
 #include "analysis/report/censored_note.h"
 #include "analysis/report/fix_sentence.h"
 #include "analysis/report/majority_note.h"
@@ -29,6 +31,18 @@ static void warm_up_note_add(const struct subject *subject)
         return;
     g_autofree char *fault = injected_fault_words(early);
     note_add(subject, "Outages in the warm-up are not measured, and %s.", fault);
+}
+
+static void sample_note_add(const struct subject *subject)
+{
+    if (isnan(field_number(subject->result, "time.recovered")))
+        return;
+    g_autofree char *recovered = rounded_words(MEASURE_SECONDS, field_number(subject->result, "time.recovered"));
+    g_autofree char *whole = rounded_words(MEASURE_SECONDS, field_number(subject->result, "time.load"));
+    note_add(subject,
+             "The system had recovered at %s, so the load ended soon after. Shares and percentiles describe all %s. To "
+             "send every message, add --set load-ends=duration.",
+             recovered, whole);
 }
 
 /* If `min-in-sync` stops the only queue too, it would not help to do without a majority. Returns whether it does. */
@@ -107,6 +121,7 @@ void run_notes_add(const struct subject *subject)
         struct page_block *note = blocks->pdata[i];
         note->detail = note->detail || shown++ > 0;
     }
+    sample_note_add(subject);
     if (field(result, "summary.proof.interrupted") != NULL)
         note_add(subject, "The search for causes was interrupted, so a cause or a fix may be missing.");
     else if (field(result, "summary.proof.cut_short") != NULL)

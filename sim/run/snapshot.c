@@ -159,9 +159,7 @@ void simulator_branch(struct simulator *sim, struct run_branch branch)
     event_queue_cancel(&sim->queue, sim->load_ends);
     event_queue_cancel(&sim->queue, sim->run_ends);
     simulator_plan_end(sim);
-    for (uint32_t client = 0; client < sim->shape->client_count; client++)
-        if (sim->processes[client].due_ns > branch.load_ns)
-            event_queue_cancel(&sim->queue, sim->host_slots[sim->shape->node_count + client].timer[TIMER_ARRIVAL]);
+    arrivals_end(sim, branch.load_ns);
 }
 
 bool branch_lacks(const struct simulator *sim, uint32_t fault)

@@ -9,9 +9,10 @@
 #include "sim/scenario/resets.h"
 #include "sim/scenario/stored_tree.h"
 
+static const char *const own_keys[] = {"faults", "description", "prepare", "needs-detector", NULL};
 /* The keys of a scenario that a set can override while it is selected. */
-static const char *const overriding_keys[] = {"expect",      "warm-up", "delivery-warm-up", "duration", "drain",
-                                              "load-offset", NULL};
+static const char *const overriding_keys[] = {"expect", "warm-up",     "delivery-warm-up", "duration",
+                                              "drain",  "load-offset", "load-ends",        NULL};
 
 const char *point_fault_set(const struct scenario *point)
 {
@@ -104,7 +105,10 @@ struct tree_node *fault_set_apply(struct loading *loading, const struct tree_nod
 
 static bool set_is_well_formed(struct loading *loading, const struct tree_node *name, const struct tree_node *set)
 {
-    guint known = (guint)(!!tree_get(set, "faults") + !!tree_get(set, "description") + !!tree_get(set, "prepare"));
+    guint known = 0;
+    for (const char *const *key = own_keys; *key; key++)
+        known += tree_get(set, *key) != NULL;
+    const struct tree_node *needs = tree_get(set, "needs-detector");
     for (const char *const *key = overriding_keys; *key; key++)
         known += tree_get(set, *key) != NULL;
     bool none = g_str_equal(name->text, FAULT_SET_NONE);
@@ -112,10 +116,14 @@ static bool set_is_well_formed(struct loading *loading, const struct tree_node *
         problem_add(&loading->problems, name->at, "the name '%s' is reserved: choose another one", name->text);
     else if (!g_ascii_isalpha(*name->text))
         problem_add(&loading->problems, name->at, "the name of a fault set must begin with a letter");
+    else if (needs &&
+             !g_strv_contains((const char *[]){"true", "false", NULL}, stored_tree_text(set, "needs-detector")))
+        problem_add(&loading->problems, needs->at, "'needs-detector' is true or false");
     else if (known < tree_count(set) || known == 0 || (!none && !tree_get(set, "faults")))
         problem_add(&loading->problems, set->at,
                     "a fault set is a list of faults, or a mapping with 'faults' and optionally 'description', "
-                    "'prepare', 'expect', 'duration', 'warm-up', 'delivery-warm-up', 'drain' and 'load-offset'");
+                    "'prepare', 'needs-detector', 'expect', 'duration', 'warm-up', 'delivery-warm-up', 'drain', "
+                    "'load-offset' and 'load-ends'");
     else
         return bind_name_check(loading, name->at, "fault set", name->text);
     return false;

@@ -151,10 +151,10 @@ static const struct scenario_queue *target_queue(const struct fit *fit, const st
     return &scenario->queues[offered_busiest_queue(scenario, fault_timing_faults(fit->timing))];
 }
 
-static struct tree_node *targets_of(const struct fit *fit, const struct scenario *scenario)
+static struct tree_node *targets_of(const struct fit *fit, const struct scenario *scenario,
+                                    const struct scenario_queue *queue)
 {
     struct tree_node *targets = tree_collection(TREE_MAP, (struct place){0});
-    const struct scenario_queue *queue = target_queue(fit, scenario);
     node_set others = queue->replicas & ~node_bit(queue->first);
     target_add(targets, "$leader", "leader of ", queue->name);
     target_add(targets, "$replicas", "", scenario->nodes[queue->first].name);
@@ -212,9 +212,9 @@ static GPtrArray *variant_trees(const struct loading *loading, const struct tree
     return trees;
 }
 
-/* The targets come from the last variant that replicates their queue. False: a variant is invalid. */
-static bool fit_find(struct fit *fit, const struct loading *loading, const struct tree_node *root,
-                     const char *const *sets)
+/* The targets come from the last variant that replicates their queue. `*ret_short` is for the sets that need no detector, and owns only its targets. False: a variant is invalid. */
+static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loading *loading,
+                     const struct tree_node *root, const char *const *sets)
 {
     g_autoptr(GPtrArray) trees = variant_trees(loading, root, sets);
     fit->variants = g_ptr_array_new_with_free_func(scenario_release);
@@ -224,12 +224,16 @@ static bool fit_find(struct fit *fit, const struct loading *loading, const struc
             return false;
         g_ptr_array_add(fit->variants, scenario);
     }
-    fit->timing = fault_timing_fit(fit->variants);
+    fit->timing = fault_timing_fit(fit->variants, true);
     guint example = trees->len - 1;
     while (example > 0 && target_queue(fit, fit->variants->pdata[example])->replication == REPLICATION_NONE)
         example--;
     fit->example = tree_copy(trees->pdata[example]);
-    fit->targets = targets_of(fit, fit->variants->pdata[example]);
+    const struct scenario *scenario = fit->variants->pdata[example];
+    fit->targets = targets_of(fit, scenario, target_queue(fit, scenario));
+    *ret_short = *fit;
+    ret_short->timing = fault_timing_fit(fit->variants, false);
+    ret_short->targets = targets_of(ret_short, scenario, target_queue(fit, scenario));
     return true;
 }
 
@@ -400,6 +404,8 @@ static struct tree_node *set_fit(struct loading *loading, const struct fit *fit,
     if (set_needs_catch_up(filled))
         preparation_fit(loading, fit, tree_get(filled, "prepare"), &window);
     window_write(filled, window);
+    if (uses_unit && !tree_get(filled, "load-ends") && !tree_get(fit->example, "load-ends"))
+        tree_put(filled, "load-ends", tree_text("recovered", filled->at));
     return filled;
 }
 
@@ -424,9 +430,9 @@ static bool has_zones(const struct fit *fit)
     return false;
 }
 
-/* Drops the rows that only come with a file and need zones. The row without faults is the baseline of the standard
- * ones, so it gets their window. */
-static void rows_fit(struct loading *loading, const struct fit *fit, struct tree_node *root, struct tree_node *rows)
+/* Drops the rows that only come with a file and need zones. The row without faults needs no detector, so it gets the short standard window. */
+static void rows_fit(struct loading *loading, const struct fit *fit, const struct fit *short_fit,
+                     struct tree_node *root, struct tree_node *rows)
 {
     struct tree_node *sets = tree_get(root, "fault-sets");
     bool uses_unit = false;
@@ -442,16 +448,18 @@ static void rows_fit(struct loading *loading, const struct fit *fit, struct tree
     if (!uses_unit)
         return;
     load_length_check(loading, fit, root);
-    window_write(tree_open(sets, FAULT_SET_NONE), fault_window_standard(fit->variants, fit->timing));
+    window_write(tree_open(sets, FAULT_SET_NONE), fault_window_standard(fit->variants, short_fit->timing));
 }
 
-static void sets_fit(struct loading *loading, const struct fit *fit, struct tree_node *root)
+static void sets_fit(struct loading *loading, const struct fit *long_fit, const struct fit *short_fit,
+                     struct tree_node *root)
 {
     struct tree_node *sets = tree_get(root, "fault-sets");
-    g_autofree char *unit = duration_text(fit->timing.unit_ns);
     for (guint i = 0; i < tree_count(sets); i++) {
         g_autofree char *name = g_strdup(tree_name_at(sets, i));
         const struct tree_node *set = tree_value_at(sets, i);
+        const struct fit *fit = g_str_equal(stored_tree_text(set, "needs-detector"), "false") ? short_fit : long_fit;
+        g_autofree char *unit = duration_text(fit->timing.unit_ns);
         if (set_is_template(set)) {
             struct tree_node *generated = tree_open(root, "generated");
             tree_put(tree_open(generated, "fault-sets"), name, tree_text(unit, root->at));
@@ -470,12 +478,13 @@ bool fault_templates_fit(struct loading *loading, struct tree_node *root, struct
         any |= set_is_template(tree_value_at(written, i)) || set_needs_catch_up(tree_value_at(written, i));
     if (!any)
         return true;
-    struct fit fit = {0};
-    bool valid = fit_find(&fit, loading, root, sets);
+    struct fit fit = {0}, short_fit = {0};
+    bool valid = fit_find(&fit, &short_fit, loading, root, sets);
     if (valid) {
-        rows_fit(loading, &fit, root, rows);
-        sets_fit(loading, &fit, root);
+        rows_fit(loading, &fit, &short_fit, root, rows);
+        sets_fit(loading, &fit, &short_fit, root);
     }
+    tree_free(short_fit.targets);
     fit_clear(&fit);
     return valid && !problems_any(&loading->problems);
 }

@@ -13,6 +13,7 @@ enum {
     WINDOW_UNITS = 4,       /* the faults end after about half of a window, which leaves time to recover */
     DRAIN_UNITS = 4,
 };
+#define SHORT_UNIT_NS (10 * NS_PER_S) /* for faults that no detector has to notice */
 #define UNIT_MAX_NS (86400 * NS_PER_S)
 
 /* The standard faults strike between these two times, and most of them last for 1T. */
@@ -60,14 +61,31 @@ static int64_t reconnection_ns(const struct scenario *scenario, const struct sce
     return ns_later(detection_ns(access->has_detector ? &access->detector : &scenario->client_detector), connect_ns);
 }
 
-/* The nodes elect a leader while the clients wait for their own timeouts. */
-static int64_t failover_ns(const struct scenario *scenario)
+static int64_t election_after_silence_ns(const struct scenario *scenario)
 {
     int64_t ns = 0, election_ns = 0;
     for (uint32_t i = 0; i < scenario->queue_count; i++)
         election_ns = MAX(election_ns, variate_at(&scenario->queues[i].on_suspect, UINT64_MAX));
     for (uint32_t i = 0; i < scenario_detector_count(scenario); i++)
         ns = MAX(ns, ns_later(detection_ns(scenario_detector(scenario, i)), election_ns));
+    return ns;
+}
+
+/* A killed process closes its connections, but the nodes of some brokers wait for their timeouts all the same. */
+static int64_t failover_after_kill_ns(const struct scenario *scenario)
+{
+    int64_t ns = scenario->ignores_kills || scenario->fencing ? election_after_silence_ns(scenario) : 0;
+    for (uint32_t i = 0; i < scenario->queue_count; i++) {
+        ns = MAX(ns, variate_at(&scenario->queues[i].on_disconnect, UINT64_MAX));
+        ns = MAX(ns, variate_at(&scenario->queues[i].timeout, UINT64_MAX));
+    }
+    return ns_later(ns, ns_later(variate_mean(&scenario->boot_time), NS_PER_S));
+}
+
+/* The nodes elect a leader while the clients wait for their own timeouts. */
+static int64_t failover_ns(const struct scenario *scenario)
+{
+    int64_t ns = election_after_silence_ns(scenario);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         ns = MAX(ns,
                  reconnection_ns(scenario, &scenario->producers[i].access, scenario->producers[i].connect_timeout_ns));
@@ -77,9 +95,11 @@ static int64_t failover_ns(const struct scenario *scenario)
     return ns_later(ns, ns_later(variate_mean(&scenario->boot_time), NS_PER_S));
 }
 
-static int64_t unit_ns(const struct scenario *scenario)
+static int64_t unit_ns(const struct scenario *scenario, bool needs_detector)
 {
     double ns = (double)failover_ns(scenario);
+    if (!needs_detector)
+        ns = fmin(ns, (double)MAX(SHORT_UNIT_NS, failover_after_kill_ns(scenario)));
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         if (scenario->producers[i].stage == 0 && scenario->producers[i].job.sets_service)
             ns = fmax(ns, JOBS_PER_UNIT * (double)variate_mean(&scenario->producers[i].job.service));
@@ -157,12 +177,12 @@ static struct fault_timing earlier_load_skip(struct fault_timing timing, const G
     return timing;
 }
 
-struct fault_timing fault_timing_fit(const GPtrArray *variants)
+struct fault_timing fault_timing_fit(const GPtrArray *variants, bool needs_detector)
 {
     struct peak_search search = {.variants = variants, .load_end_ns = NS_NEVER};
     for (guint i = 0; i < variants->len; i++) {
         const struct scenario *scenario = variants->pdata[i];
-        search.best.unit_ns = MAX(search.best.unit_ns, unit_ns(scenario));
+        search.best.unit_ns = MAX(search.best.unit_ns, unit_ns(scenario, needs_detector));
         search.earliest_ns = MAX(search.earliest_ns, scenario->warm_up_ns);
         search.load_end_ns = MIN(search.load_end_ns, offered_until_ns(scenario));
     }

@@ -176,6 +176,16 @@ static double job_ns(const struct scenario *scenario, const struct scenario_cons
     return consumer->prefetch > 0 ? fmax(ns, (ns + round_trip_ns(scenario)) / consumer->prefetch) : ns;
 }
 
+double offered_job_ns_max(const struct scenario *scenario)
+{
+    double ns = 0;
+    for (uint32_t group = 0; group < scenario->consumer_count; group++)
+        for (uint32_t i = 0; i < scenario->producer_count; i++)
+            if (scenario_producer_enters(&scenario->producers[i], scenario->consumers[group].queue))
+                ns = fmax(ns, job_ns(scenario, &scenario->consumers[group], &scenario->producers[i]));
+    return ns;
+}
+
 /* The time for which one call keeps the whole dependency from the next. */
 static double call_ns(const struct scenario *scenario, const struct scenario_producer *producer, uint32_t index)
 {

@@ -25,5 +25,7 @@ double offered_to_queue(const struct scenario *scenario, uint32_t queue, struct 
 uint32_t offered_busiest_queue(const struct scenario *scenario, struct load_period period);
 /* Of the busiest consumer group or dependency. It errs on the high side, and exceeds 1 in an overload. */
 double offered_utilisation(const struct scenario *scenario, struct load_period period);
+/* The mean time of the longest kind of job. */
+double offered_job_ns_max(const struct scenario *scenario);
 
 #endif

@@ -10,9 +10,10 @@
 #include "sim/scenario/scenario.h"
 
 struct scenario_tables {
-    const struct fault_kind *const *faults; /* ends with NULL */
-    const struct measure_row *measures;     /* ends with a row whose pattern is NULL */
-    const struct harm_name *harms;          /* ends with an empty name; NULL: none */
+    const struct fault_kind *const *faults;  /* ends with NULL */
+    const struct measure_row *measures;      /* ends with a row whose pattern is NULL */
+    const struct harm_name *harms;           /* ends with an empty name; NULL: none */
+    bool (*covers_window)(const char *path); /* the measure stays the same if the load ends after a recovery */
     const struct event_row *events;
     uint32_t event_count;
     const struct model *models; /* by scenario.model */

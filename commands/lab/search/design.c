@@ -2,9 +2,9 @@
  * a reduced scenario with the same design can test one. A new key belongs to the design unless it is listed here. */
 #include "commands/lab/search/internal.h"
 
-static const char *const test_keys[] = {"schema",           "name",  "description", "seed",   "duration", "warm-up",
-                                        "delivery-warm-up", "drain", "faults",      "expect", "check",    "figures",
-                                        "load-offset"};
+static const char *const test_keys[] = {"schema",           "name",     "description", "seed",   "duration", "warm-up",
+                                        "delivery-warm-up", "drain",    "faults",      "expect", "check",    "figures",
+                                        "load-offset",      "load-ends"};
 static const char *const load_keys[] = {"count",    "rate",     "rate-unit",   "rate-column", "every",
                                         "messages", "arrivals", "closed-loop", "size"};
 

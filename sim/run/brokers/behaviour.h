@@ -28,7 +28,8 @@
     ROW(dedupe_store, dedupe_stores, DUE_DEDUPE_STORE)                                                                 \
     ROW(leader_call, leader_call, DUE_LEADER_CALL)                                                                     \
     ROW(attempts, attempts, DUE_TIME_LIMIT)                                                                            \
-    ROW(dependencies, dependencies, DUE_CALL)
+    ROW(dependencies, dependencies, DUE_CALL)                                                                          \
+    ROW(recovery, recovery, DUE_RECOVERY)
 
 #define BEHAVIOUR_KIND(name, state, kind) kind,
 enum { BEHAVIOURS(BEHAVIOUR_KIND) BEHAVIOUR_COUNT }; /* the first kinds of struct due */

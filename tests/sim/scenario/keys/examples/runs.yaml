@@ -27,6 +27,14 @@
   why: The run of 20 s or 200 s begins where the curve has reached 10/s or 50/s.
   expect: {messages.attempted: 160..240 | 9600..10400}
 
+- key: load-ends
+  value: recovered
+  setup: [long]
+  given: {producers.p.every: 5ms, consumers.c.service: 1ms}
+  faults: [{at: 3s, kill: n1, restart: 1s}]
+  why: The load of 20 s or 200 s ends soon after the restart, but the throughput describes all of it.
+  expect: {throughput.offered: 199..201, time.recovered: 5..9s | 13..20s}
+
 - key: drain.for
   value: 2s | 60s
   given: {consumers.c.service: 900ms}

@@ -1,0 +1,193 @@
+/* Implements `load-ends: recovered`: once the system has recovered from its last fault, the load goes on only for a
+ * short sample, which the measures repeat until `duration`. Timers and heartbeats keep running.
+ *
+ * The messages that are attempted in one period form a cohort. Each of them owes its confirm, and one completion in
+ * each queue that it enters. A cohort is clean if it has paid exactly that by the end of the next period, and nothing
+ * else has happened meanwhile. So a system that is stuck, loses or duplicates messages, or has a backlog has no clean
+ * cohorts. It has recovered after a streak of them that is about as fast as the last streak before the first fault,
+ * which a slowly growing overload never is. */
+#include <math.h>
+
+#include "sim/run/simulator_state.h"
+#include "sim/scenario/load_sample.h"
+
+enum {
+    PERIOD_MESSAGES = 100, /* their mean time is then within about 10 % of its true value */
+    PERIOD_JOBS = 20,      /* hardly any job takes this many times the mean */
+    SAMPLE_COPIES = 20,    /* the streak and the sample each last this share of the remaining load, or longer */
+};
+#define SLOWDOWN_MAX 1.25 /* of a recovered system */
+#define PERIOD_LEAST_NS (100 * NS_PER_MS)
+
+struct cohort {
+    int64_t owed, paid; /* confirms and completions */
+    double waited_ns;   /* the sum of their times, once all are paid */
+};
+
+struct producer_mark {
+    uint64_t latest;    /* the sequence number of its last message */
+    uint64_t before[2]; /* the same when the current cohort began, and the previous one */
+    uint32_t dues;      /* of each message */
+};
+
+struct recovery {
+    int64_t period_ns;
+    struct cohort cohorts[2]; /* the current one, and the previous one */
+    bool is_disturbed;        /* in this period */
+    struct cohort streak;     /* the sum of the clean cohorts since `streak_ns` */
+    int64_t streak_ns;
+    bool had_fault;
+    double normal_ns;             /* the mean time of the last streak before the first fault; 0: there was none */
+    struct producer_mark marks[]; /* by actor */
+};
+
+/* ---- the cohorts ---- */
+
+static void message_attempted(struct simulator *sim, const struct message *message)
+{
+    struct producer_mark *mark = &sim->recovery->marks[message->producer];
+    struct cohort *cohort = &sim->recovery->cohorts[0];
+    mark->latest = message->sequence;
+    cohort->owed += mark->dues;
+    cohort->waited_ns -= (double)sim->now_ns * mark->dues;
+}
+
+static void due_paid(struct simulator *sim, const struct message *message)
+{
+    struct recovery *recovery = sim->recovery;
+    const struct producer_mark *mark = &recovery->marks[message->producer];
+    if (message->sequence <= mark->before[1]) {
+        recovery->is_disturbed = true;
+        return;
+    }
+    struct cohort *cohort = &recovery->cohorts[message->sequence <= mark->before[0]];
+    cohort->paid++;
+    cohort->waited_ns += (double)sim->now_ns;
+}
+
+static void recovery_observed(struct simulator *sim, const struct observation *seen)
+{
+    switch (seen->kind) {
+    case OBSERVE_ATTEMPTED:
+        message_attempted(sim, &seen->message);
+        break;
+    case OBSERVE_ANSWERED:
+        sim->recovery->is_disturbed |= (seen->flags & FRAME_NEGATIVE) != 0;
+        due_paid(sim, &seen->message);
+        break;
+    case OBSERVE_COMPLETED:
+        due_paid(sim, &seen->message);
+        break;
+    case OBSERVE_REQUEUED:
+    case OBSERVE_ROLE:
+    case OBSERVE_OPENED:
+    case OBSERVE_LOST:
+    case OBSERVE_RECOVERY_DONE:
+        sim->recovery->is_disturbed = true;
+        break;
+    default:
+        break;
+    }
+}
+
+static double mean_ns(struct cohort cohort)
+{
+    return cohort.paid > 0 ? cohort.waited_ns / (double)cohort.paid : 0;
+}
+
+static void recovery_fault(struct simulator *sim, const struct fault_target *target, bool begins)
+{
+    (void)target, (void)begins;
+    struct recovery *recovery = sim->recovery;
+    if (!recovery->had_fault)
+        recovery->normal_ns = mean_ns(recovery->streak);
+    recovery->had_fault = recovery->is_disturbed = true;
+}
+
+/* Adds the previous cohort to the streak, or ends the streak. Then it begins a new cohort. */
+static void cohorts_advance(struct simulator *sim)
+{
+    struct recovery *recovery = sim->recovery;
+    struct cohort *previous = &recovery->cohorts[1], *streak = &recovery->streak;
+    streak->paid += previous->paid;
+    streak->waited_ns += previous->waited_ns;
+    bool is_slow = recovery->had_fault && mean_ns(*streak) > SLOWDOWN_MAX * recovery->normal_ns;
+    if (recovery->is_disturbed || previous->paid != previous->owed || is_slow) {
+        *streak = (struct cohort){0};
+        recovery->streak_ns = sim->now_ns;
+    }
+    *previous = recovery->cohorts[0];
+    recovery->cohorts[0] = (struct cohort){0};
+    recovery->is_disturbed = false;
+    for (struct producer_mark *mark = recovery->marks; mark < recovery->marks + sim->shape->actor_count; mark++) {
+        mark->before[1] = mark->before[0];
+        mark->before[0] = mark->latest;
+    }
+}
+
+/* ---- the decision ---- */
+
+static bool faults_are_over(const struct simulator *sim)
+{
+    for (uint32_t i = 0; i < sim->scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &sim->scenario->faults[i];
+        bool may_begin = fault->recurring || fault->when.given || variate_at(&fault->at, UINT64_MAX) >= sim->now_ns;
+        if (may_begin || sim->faults[i].active > 0 || sim->faults[i].waiting != 0)
+            return false;
+    }
+    return true;
+}
+
+static void recovery_due(struct simulator *sim, const struct due *due)
+{
+    const struct scenario *scenario = sim->scenario;
+    struct recovery *recovery = sim->recovery;
+    int64_t left_ns = sim->branch.load_ns - sim->now_ns;
+    int64_t copies = left_ns / (2 * recovery->period_ns);
+    if (copies < 2 || sim->branch.load_ns != scenario->duration_ns)
+        return;
+    cohorts_advance(sim);
+    if (!faults_are_over(sim) || !simulator_is_whole(sim))
+        recovery->streak_ns = sim->now_ns;
+    int64_t sample_ns = left_ns / (copies < SAMPLE_COPIES ? copies : SAMPLE_COPIES);
+    bool has_recovered = sim->now_ns - recovery->streak_ns >= sample_ns && recovery->normal_ns > 0;
+    /* If some jobs were late without a fault, a short sample would give a poor estimate of their share. */
+    if (has_recovered && sim->now_ns >= scenario->warm_up_ns &&
+        deadlines_exceed(scenario, PERIOD_JOBS * recovery->normal_ns) &&
+        load_stays_the_same(scenario, (struct load_period){recovery->streak_ns, scenario->duration_ns})) {
+        simulator_record(sim,
+                         &(struct history_event){.kind = HISTORY_PHASE, .value = PHASE_SAMPLE, .late_ns = sample_ns});
+        arrivals_end(sim, sim->now_ns + sample_ns);
+        return;
+    }
+    event_queue_push(&sim->queue, sim->now_ns + recovery->period_ns, due);
+}
+
+/* ---- the behaviour ---- */
+
+static uint64_t recovery_bytes(const struct world_shape *shape)
+{
+    return load_may_end_early(shape->scenario)
+               ? sizeof(struct recovery) + shape->actor_count * sizeof(struct producer_mark)
+               : 0;
+}
+
+static void recovery_begin(struct simulator *sim)
+{
+    const struct scenario *scenario = sim->scenario;
+    double period_ns = fmax(PERIOD_MESSAGES / offered_rate_max(scenario), PERIOD_JOBS * offered_job_ns_max(scenario));
+    sim->recovery->period_ns = (int64_t)fmin(fmax(period_ns, PERIOD_LEAST_NS), (double)scenario->duration_ns);
+    for (uint32_t actor = sim->shape->node_count; actor < sim->shape->actor_count; actor++) {
+        const struct shape_actor *client = &sim->shape->actors[actor];
+        if (client->kind == CLIENT_PRODUCER)
+            sim->recovery->marks[actor].dues = message_dues(scenario, &scenario->producers[client->group]);
+    }
+    event_queue_push(&sim->queue, sim->recovery->period_ns, &(struct due){.kind = DUE_RECOVERY});
+}
+
+const struct behaviour behaviour_recovery = {
+    .bytes = recovery_bytes,
+    .begin = recovery_begin,
+    .due = recovery_due,
+    .on = {.observed = recovery_observed, .fault = recovery_fault},
+};

@@ -1,0 +1,90 @@
+/* See load_sample.h. */
+#include "sim/scenario/load_sample.h"
+
+#include <glib.h>
+#include <math.h>
+
+#include "models/base/rate_curve.h"
+#include "sim/scenario/tables.h"
+
+#define RATE_CHANGE_MAX 1.1 /* of a rate curve in the time that a sample stands for */
+
+/* The groups of a log each read every record, but the consumers of a queue share its messages. */
+static uint32_t queue_readers(const struct scenario *scenario, uint32_t queue)
+{
+    uint32_t groups = 0;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        groups += scenario->consumers[i].queue == queue;
+    return scenario->queues[queue].is_log ? MIN(groups, scenario->queues[queue].topic.groups) : MIN(groups, 1);
+}
+
+uint32_t message_dues(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    uint32_t dues = producer->confirms;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        if (scenario_producer_enters(producer, queue))
+            dues += queue_readers(scenario, queue);
+    return dues;
+}
+
+/* A queue without readers grows for as long as the load lasts. */
+static bool producer_is_steady(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        if (scenario_producer_enters(producer, queue) && queue_readers(scenario, queue) == 0)
+            return false;
+    bool has_rate = producer->arrivals == ARRIVALS_POISSON || producer->arrivals == ARRIVALS_PERIODIC;
+    return producer->stage != 0 || (has_rate && producer->messages == 0);
+}
+
+/* Such a worker does harm at any time, so the counts of a shorter load would be too low. */
+static bool consumer_fails_by_chance(const struct scenario_consumer *consumer)
+{
+    return consumer->reject_ppm > 0 || consumer->poison_every > 0 || consumer->ack_again_ppm > 0 ||
+           consumer->attempts_may_fail;
+}
+
+bool load_may_end_early(const struct scenario *scenario)
+{
+    bool may = scenario->ends_when_recovered && scenario->guest == NULL && !scenario->has_autoscaling &&
+               !scenario->has_alarms && scenario->loss_ppm == 0 && scenario_tables.covers_window != NULL;
+    for (uint32_t i = 0; may && i < scenario->producer_count; i++)
+        may = producer_is_steady(scenario, &scenario->producers[i]);
+    for (uint32_t i = 0; may && i < scenario->consumer_count; i++)
+        may = !consumer_fails_by_chance(&scenario->consumers[i]);
+    for (uint32_t i = 0; may && i < scenario->expectation_count; i++)
+        may = scenario->expectations[i].list == EXPECT_HARM ||
+              scenario_tables.covers_window(scenario->expectations[i].path);
+    return may;
+}
+
+static bool curve_is_flat(const struct rate_curve *curve, struct load_period period)
+{
+    double least = rate_curve_at(curve, period.until_ns), most = least;
+    for (uint32_t i = 0; i <= curve->count; i++) {
+        int64_t time_ns = i < curve->count ? curve->points[i].time_ns : 0;
+        double rate = rate_curve_at(curve, CLAMP(time_ns, period.from_ns, period.until_ns));
+        least = fmin(least, rate);
+        most = fmax(most, rate);
+    }
+    return most <= RATE_CHANGE_MAX * least;
+}
+
+bool load_stays_the_same(const struct scenario *scenario, struct load_period period)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        if (scenario->producers[i].curve != NULL && !curve_is_flat(scenario->producers[i].curve, period))
+            return false;
+    return offered_utilisation(scenario, period) < 1;
+}
+
+bool deadlines_exceed(const struct scenario *scenario, double time_ns)
+{
+    bool exceed = !scenario->sets_deadline || (double)scenario->deadline_ns > time_ns;
+    exceed &= scenario->on_time_ns == 0 || (double)scenario->on_time_ns > time_ns;
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        exceed &= scenario->producers[i].on_time_ns == 0 || (double)scenario->producers[i].on_time_ns > time_ns;
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        exceed &= scenario->queues[i].on_time_ns == 0 || (double)scenario->queues[i].on_time_ns > time_ns;
+    return exceed;
+}
