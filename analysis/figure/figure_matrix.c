@@ -192,8 +192,8 @@ static void measures_note(const struct sheet *sheet)
     for (char **path = sheet->drawing->measures; *path != NULL; path++)
         g_ptr_array_add(names, measure_words(sheet->drawing, *path));
     g_autofree char *list = list_words(names);
-    double runs = field_number(sheet->matrix->result, "runs");
-    figure_note(sheet->drawing, "Each cell shows %s, from %.0f run%s.%s", list, runs, plural_ending(runs),
+    g_autofree char *runs = matrix_runs_words(sheet->matrix);
+    figure_note(sheet->drawing, "Each cell shows %s, from %s.%s", list, runs,
                 names->len > 1 ? " The first one decides its shade." : "");
 }
 

@@ -100,7 +100,7 @@ static void shown_lines_add(struct page_table *table, const struct fault_matrix 
     }
     double hits = field_number(matrix_value(matrix, set, variant, MATRIX_LOST), "hits");
     if (hits > 0)
-        line_add(table, "runs with a loss", g_strdup_printf("%.0f of %s", hits, field_text(matrix->result, "runs")),
+        line_add(table, "runs with a loss", g_strdup_printf("%.0f of %.0f", hits, matrix_runs(matrix, set, variant)),
                  NULL);
 }
 

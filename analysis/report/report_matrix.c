@@ -60,20 +60,31 @@ static void costs_add(struct page_table *table, const struct fault_matrix *matri
     }
 }
 
-/* An availability is a share of this time. The text is empty if no row states its window. */
-static char *windows_words(const struct fault_matrix *matrix)
+/* "40 s to 63 s", of the long rows or of the others. NULL: none of them states its window. */
+static char *lengths_words(const struct fault_matrix *matrix, bool long_rows)
 {
     double shortest = NAN, longest = NAN;
     for (guint set = 0; set < matrix->sets; set++) {
-        struct json_object *window = field(matrix_set(matrix, set), "window");
-        shortest = fmin(shortest, field_number(window, "until") - field_number(window, "from"));
-        longest = fmax(longest, field_number(window, "until") - field_number(window, "from"));
+        if (matrix_row_is_long(matrix, set) != long_rows)
+            continue;
+        shortest = fmin(shortest, matrix_window_s(matrix, set));
+        longest = fmax(longest, matrix_window_s(matrix, set));
     }
     if (isnan(longest))
-        return g_strdup("");
+        return NULL;
     g_autofree char *from = rounded_words(MEASURE_SECONDS, shortest), *to = rounded_words(MEASURE_SECONDS, longest);
-    return g_str_equal(from, to) ? g_strdup_printf(" Each row is measured for %s.", to)
-                                 : g_strdup_printf(" Rows are measured for %s to %s.", from, to);
+    return g_str_equal(from, to) ? g_strdup(to) : g_strconcat(from, " to ", to, NULL);
+}
+
+/* An availability is a share of this time. */
+static char *windows_words(const struct fault_matrix *matrix)
+{
+    g_autofree char *usual = lengths_words(matrix, false), *longer = lengths_words(matrix, true);
+    if (usual == NULL)
+        return g_strdup("");
+    if (longer == NULL)
+        return g_strdup_printf(" Rows are measured for %s.", usual);
+    return g_strdup_printf(" Rows are measured for %s, and those with + for %s.", usual, longer);
 }
 
 static void grid_add(const struct subject *subject, const struct fault_matrix *matrix)
@@ -126,6 +137,8 @@ static void verdict_add(const struct subject *subject, const struct fault_matrix
     if (verdict != OUTCOME_HELD && example != NULL)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "%u of %u cells, %s%s", deciding, cells,
                         deciding > 1 ? "such as " : "", example);
+    else if (field_number(matrix->result, "runs") < field_number(matrix->result, "asked") && verdict != OUTCOME_HELD)
+        report_labelled(subject->report, BLOCK_TEXT, "verdict", "this table is provisional, and can miss a loss");
     else if (verdict == OUTCOME_HELD && expected_count(matrix) > 0)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "every %scell met its expectations",
                         deciding < cells ? "tested " : "");
@@ -276,11 +289,11 @@ void generated_notes_add(const struct subject *subject)
         report_labelled(subject->report, BLOCK_ANSWER, "design", "%s has %s", (char *)designs->pdata[i],
                         field_text(field(generated, "designs"), designs->pdata[i]));
     if (field(generated, "time_unit") != NULL)
-        report_labelled(
-            subject->report, BLOCK_ANSWER, "faults",
-            "their usual length is %s, which outlasts a failover, and a run is at least four times as long. They hit "
-            "the %s, or one active replica",
-            field_text(generated, "time_unit"), field_text(generated, "leader"));
+        report_labelled(subject->report, BLOCK_ANSWER, "faults",
+                        "their usual length is at most %s, which outlasts a failover, and a run is at least four times "
+                        "as long. They hit "
+                        "the %s, or one active replica",
+                        field_text(generated, "time_unit"), field_text(generated, "leader"));
 }
 
 void report_of_matrix(struct subject *subject)

@@ -141,7 +141,7 @@ static void measures_write(GString *out, const char *start, const struct fault_m
     for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++) {
         struct json_object *value = matrix_value(matrix, set, variant, id);
         struct interval estimate = matrix_estimate(matrix, set, variant, id);
-        double runs = value != NULL ? field_number(value, "estimate.count") : field_number(matrix->result, "runs");
+        double runs = value != NULL ? field_number(value, "estimate.count") : matrix_runs(matrix, set, variant);
         if (isnan(estimate.centre))
             continue;
         g_string_append_printf(out, "%s%s,%s,", start, matrix_rows[id].key, matrix_unit_name(id));

@@ -433,6 +433,41 @@ void report_print_verdict(struct report *report)
     report_free(report);
 }
 
+static GString *provisional_text(const struct report *report, struct screen screen)
+{
+    GString *text = g_string_new(NULL);
+    g_autofree char *warning =
+        g_strdup_printf("PROVISIONAL after %s: it can miss a loss. Ctrl-C keeps it.", report->runs);
+    line_write(text, warning, 0, screen);
+    for (guint i = 0; i < report->blocks->len; i++)
+        if (block_is_matrix(report->blocks->pdata[i]))
+            table_write(text, report->blocks->pdata[i], false, screen.columns, screen);
+    return text;
+}
+
+/* A line that has scrolled off the screen, or that the terminal has wrapped, could not be erased. */
+guint report_print_provisional(struct report *report)
+{
+    struct winsize size = {0};
+    ioctl(STDOUT_FILENO, TIOCGWINSZ, &size);
+    g_autoptr(GString) text = provisional_text(report, screen_of_stdout());
+    g_auto(GStrv) lines = g_strsplit(g_strchomp(text->str), "\n", -1);
+    guint all = g_strv_length(lines), count = size.ws_row > 2 ? MIN(all, size.ws_row - 2U) : all;
+    printf("\033[?7l");
+    for (guint i = 0; i < count; i++)
+        printf("%s\n", i + 1 == count && count < all ? "..." : lines[i]);
+    printf("\033[?7h");
+    fflush(stdout);
+    report_free(report);
+    return count;
+}
+
+void report_erase(guint lines)
+{
+    if (lines > 0)
+        printf("\r\033[%uA\033[J", lines);
+}
+
 bool report_has_terminal(void)
 {
     return isatty(STDOUT_FILENO) != 0;

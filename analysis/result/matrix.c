@@ -71,6 +71,20 @@ const char *matrix_set_name(const struct fault_matrix *matrix, guint set)
     return set == matrix->calm ? "no fault" : field_text(matrix_set(matrix, set), "name");
 }
 
+double matrix_window_s(const struct fault_matrix *matrix, guint set)
+{
+    struct json_object *window = field(matrix_set(matrix, set), "window");
+    return field_number(window, "until") - field_number(window, "from");
+}
+
+bool matrix_row_is_long(const struct fault_matrix *matrix, guint set)
+{
+    for (guint other = 0; other < matrix->sets; other++)
+        if (matrix_window_s(matrix, set) > 2 * matrix_window_s(matrix, other))
+            return true;
+    return false;
+}
+
 const char *matrix_variant(const struct fault_matrix *matrix, guint variant)
 {
     return field_text(field_item(matrix->result, "matrix.variants", variant), "");
@@ -85,6 +99,11 @@ const char *matrix_unsupported_by(const struct fault_matrix *matrix, guint varia
 struct json_object *matrix_cell(const struct fault_matrix *matrix, guint set, guint variant)
 {
     return field_item(matrix_set(matrix, set), "cells", variant);
+}
+
+double matrix_runs(const struct fault_matrix *matrix, guint set, guint variant)
+{
+    return fmin(field_number(matrix_cell(matrix, set, variant), "runs"), field_number(matrix->result, "runs"));
 }
 
 struct json_object *matrix_point(const struct fault_matrix *matrix, guint set, guint variant)

@@ -60,10 +60,15 @@ struct fault_matrix {
 struct fault_matrix fault_matrix_read(struct json_object *result);
 struct json_object *matrix_set(const struct fault_matrix *matrix, guint set);
 const char *matrix_set_name(const struct fault_matrix *matrix, guint set); /* for people */
+/* The length of the row's window. NAN: it states none. */
+double matrix_window_s(const struct fault_matrix *matrix, guint set);
+/* Whether that is more than twice the shortest one, so that the same outage weighs much less in its availability. */
+bool matrix_row_is_long(const struct fault_matrix *matrix, guint set);
 const char *matrix_variant(const struct fault_matrix *matrix, guint variant);
 /* The profile whose broker lacks this design, or NULL. */
 const char *matrix_unsupported_by(const struct fault_matrix *matrix, guint variant);
 struct json_object *matrix_cell(const struct fault_matrix *matrix, guint set, guint variant);
+double matrix_runs(const struct fault_matrix *matrix, guint set, guint variant);
 /* NULL: the cell could not run. */
 struct json_object *matrix_point(const struct fault_matrix *matrix, guint set, guint variant);
 struct json_object *matrix_value(const struct fault_matrix *matrix, guint set, guint variant,
@@ -110,10 +115,12 @@ char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant);
 char *matrix_number_words(struct json_object *point, enum measure_unit unit, struct interval value);
 /* "PASS", "FAIL max-outage 43s > 15s", "not tested" or "". */
 char *matrix_verdict_words(const struct fault_matrix *matrix, guint set, guint variant);
-/* Its numbers, and the verdict on a second line. A cell that was not tested has numbers only if they show an impact. */
+/* Its numbers. A second line has the verdict, and its runs if other cells have more. A cell that was not tested has numbers only if they show an impact. */
 char *matrix_cell_words(const struct fault_matrix *matrix, guint set, guint variant);
 /* "4.1 s", "≥ 10 s", or "–" if it was not measured. */
 char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure);
+/* "10 runs", or "3 to 10 runs". */
+char *matrix_runs_words(const struct fault_matrix *matrix);
 /* How to read the cells. */
 char *matrix_legend(const struct fault_matrix *matrix);
 /* The impacts that no cell shows, where the variants differ. "": there are none. */

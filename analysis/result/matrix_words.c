@@ -47,7 +47,7 @@ char *matrix_set_words(const struct fault_matrix *matrix, guint set)
     struct json_object *own = matrix_set(matrix, set);
     const char *description = field_text(own, "description");
     return g_strconcat(matrix_set_name(matrix, set), field_is(own, "stalls", "true") ? "*" : "",
-                       *description != '\0' ? "\n" : "", description, NULL);
+                       matrix_row_is_long(matrix, set) ? "+" : "", *description != '\0' ? "\n" : "", description, NULL);
 }
 
 char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant)
@@ -160,24 +160,35 @@ char *matrix_cell_words(const struct fault_matrix *matrix, guint set, guint vari
     }
     if (*verdict != '\0')
         g_string_append_printf(text, "\n%s", verdict);
+    if (matrix_runs(matrix, set, variant) < field_number(matrix->result, "runs"))
+        g_string_append_printf(text, "%s(%.0f runs)", *verdict != '\0' ? " " : "\n", matrix_runs(matrix, set, variant));
     return g_string_free(text, FALSE);
 }
 
 /* ---- the lines below the table ---- */
 
+char *matrix_runs_words(const struct fault_matrix *matrix)
+{
+    double most = field_number(matrix->result, "runs"), fewest = most;
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; variant < matrix->variants; variant++)
+            fewest = fmin(fewest, matrix_runs(matrix, set, variant));
+    return fewest < most ? g_strdup_printf("%.0f to %.0f runs", fewest, most)
+                         : g_strdup_printf("%.0f run%s", most, plural_ending(most));
+}
+
 char *matrix_legend(const struct fault_matrix *matrix)
 {
     double runs = field_number(matrix->result, "runs");
+    g_autofree char *count = matrix_runs_words(matrix);
     bool stalls = false, of_one_run = false;
     for (guint set = 0; set < matrix->sets; set++) {
         stalls |= field_is(matrix_set(matrix, set), "stalls", "true");
         for (guint variant = 0; variant < matrix->variants; variant++)
             of_one_run |= field(matrix_failure(matrix, set, variant, 0), "seed") != NULL;
     }
-    return g_strdup_printf(
-        "Means of %.0f run%s%s. avail: the worse of publishing and delivery. slowest: the slowest job.%s", runs,
-        plural_ending(runs), of_one_run && runs > 1 ? ", but a FAIL is one run" : "",
-        stalls ? " *With a backlog." : "");
+    return g_strdup_printf("Means of %s%s. avail: worse of publishing and delivery. slowest: slowest job.%s", count,
+                           of_one_run && runs > 1 ? "; a FAIL shows one" : "", stalls ? " *With a backlog." : "");
 }
 
 static double amount_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)

@@ -8,8 +8,8 @@
 #include "analysis/measures/comparison.h"
 #include "analysis/result/migration.h"
 #include "analysis/result/stored_rows.h"
-#include "analysis/text/say.h"
 #include "analysis/text/measure_names.h"
+#include "analysis/text/say.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/path_patterns.h"
@@ -91,8 +91,10 @@ static int runs_read(struct results *results, guint first, const char *directory
 {
     g_autofree char *path = g_build_filename(directory, runs_layout.file, NULL);
     int status = stored_csv_read(directory, stored_json_format(tree), &runs_layout, reader, context);
-    double runs = field_number(tree, "runs");
-    for (guint i = first; i < results->variants->len && status == EXIT_HELD && !isnan(runs); i++) {
+    for (guint i = first; i < results->variants->len && status == EXIT_HELD && field(tree, "runs") != NULL; i++) {
+        double runs = field(tree, "matrix.runs_vary") != NULL
+                          ? field_number(field_item(tree, "points", i - first), "scorecard.runs")
+                          : field_number(tree, "runs");
         const struct result_variant *variant = results->variants->pdata[i];
         bool real = result_kind(tree) == RESULT_LIVE || result_is_real(tree);
         const char *last = real ? "system.length_mean" : "cost.frames";
@@ -234,8 +236,8 @@ static int live_variants_read(struct results *results, const char *directory, st
 struct sweep_reading {
     struct results *results;
     struct json_object *tree; /* of result.json */
-    GHashTable *points; /* varied fields of a row -> struct result_variant; NULL: not wanted */
-    GArray *columns;    /* guint: the position of each varied path */
+    GHashTable *points;       /* varied fields of a row -> struct result_variant; NULL: not wanted */
+    GArray *columns;          /* guint: the position of each varied path */
 };
 
 static const char *point_value(const struct sweep_reading *reading, guint index, const char *path)

@@ -70,6 +70,12 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
 
 /* ---- sweep.c: runs each combination of the varied settings ---- */
 
+struct provisional { /* the table that the terminal shows while the runs go on */
+    guint lines;
+    guint messages; /* of the runner, when it was drawn */
+    gint64 shown_us;
+};
+
 struct sweep {
     const char *command, *file; /* as on the command line, for commands that repeat a run */
     const struct request *request;
@@ -83,6 +89,7 @@ struct sweep {
     char **paths;           /* measures, those in `expect` first */
     guint expected;
     struct deciding *deciding; /* NULL: it is a matrix */
+    struct provisional provisional;
 };
 
 /* The worst exit status of these variants or points. */
@@ -105,6 +112,14 @@ void matrix_json(struct json *json, const struct sweep *sweep);
 void generated_json(struct json *json, const struct scenario *base);
 /* The status, or UNSURE if it is PASS although a design or a fault set could not run. */
 int status_with_skipped(int status, const struct scenario *base, const GPtrArray *variants);
+
+/* ---- matrix_rounds.c ---- */
+
+/* Whether its cells can have different numbers of seeds. */
+bool sweep_chooses_seeds(const struct sweep *sweep);
+/* For resume_run(). Its function is NULL if the sweep runs like any other. */
+struct seed_chooser matrix_chooser(struct sweep *sweep);
+void provisional_erase(struct sweep *sweep);
 
 /* ---- print_result.c: prints and stores the result ---- */
 

@@ -31,6 +31,8 @@ static void speed_add(struct report *report, const struct experiment *experiment
     double events = 0, messages = 0, load_s = 0, wall_s = 0;
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
+        if (result->wall_us == 0)
+            continue;
         events += (double)result->totals.events;
         messages += result_value(result, "messages.attempted");
         load_s += (double)MIN(result->totals.simulated_ns, experiment->scenario->duration_ns) / (double)NS_PER_S;

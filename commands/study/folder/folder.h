@@ -58,7 +58,7 @@ struct seed_journal *seed_journal_open(const char *directory, const char *identi
 /* With `complete`, the result is written, and the file is deleted unless it has later seeds than a resumed command
  * asked for. A file without records is always deleted. */
 void seed_journal_close(struct seed_journal *journal, gboolean complete);
-/* Gives the journal of a complete result another name, under which it outlasts seed_journal_close(). */
+/* Moves the journal of a complete result to another file, which outlasts seed_journal_close(). */
 void seed_journal_retire(const struct seed_journal *journal);
 /* Before seed_journal_open(): a retired journal becomes the journal again if it is `wanted` and has this identity.
  * Otherwise it is deleted. */
@@ -77,5 +77,7 @@ gboolean seed_journal_has(const struct seed_journal *journal, guint64 seed, guin
 struct seed_journal *seed_journal_load(const char *path, const char *identity, gboolean any_build, char **ret_problem);
 /* Takes over loaded journals. seed_journal_find() then returns their texts, also without --resume. */
 void seed_journal_adopt(struct seed_journal *journal, const GPtrArray *loaded);
+/* The same for the retired journals of this identity in the neighbouring directories, whose names differ by --runs. Returns their number. */
+guint seed_journal_adopt_siblings(struct seed_journal *journal);
 
 #endif

@@ -64,7 +64,10 @@ static bool task_take(struct pool *pool, struct task *ret_task)
 static void *record_recall(const struct pool *pool, const struct task *task)
 {
     g_autofree char *text = pool->journal != NULL ? seed_journal_find(pool->journal, task->seed, task->part) : NULL;
-    return text != NULL ? pool->work->read(pool->work->context, task, text) : NULL;
+    void *record = text != NULL ? pool->work->read(pool->work->context, task, text) : NULL;
+    if (record != NULL && pool->runner->keeps_records) /* it can come from a shard or from another result */
+        seed_journal_add(pool->journal, task->seed, task->part, text);
+    return record;
 }
 
 static void *record_make(const struct pool *pool, const struct task *task)
@@ -127,6 +130,7 @@ static void cost_say(const struct pool *pool, const char *cost, double seconds, 
     g_autofree char *both = option != NULL && shortcut != NULL ? g_strconcat(option, ", or ", shortcut, NULL) : NULL;
     const char *advice = both != NULL ? both : option != NULL ? option : shortcut;
     progress_end(&pool->runner->progress);
+    pool->runner->messages++;
     cli_say(stderr, "crashq: %s%s%s\n", cost, advice != NULL ? ". To make it cheaper, " : "",
             advice != NULL ? advice : "");
 }
@@ -183,6 +187,7 @@ static void pool_show(const struct pool *pool)
     if (!cli_interrupted() || work->cuts || runner->progress.quiet || runner->told)
         return;
     runner->told = true;
+    runner->messages++;
     progress_end(&runner->progress);
     cli_say(stderr, "crashq: interrupted: finishing the current runs; press Ctrl-C again to stop at once\n");
 }

@@ -61,6 +61,7 @@ struct runner {
     guint64 done, performed;  /* tasks of all works; the latter excludes stored records */
     _Atomic gint64 underway;  /* how far the current tasks have come, in TASK_STEPS; see engine_limits */
     bool keeps_records;       /* of a complete result too, so that --resume can add more */
+    guint messages;           /* that it has printed between two displays of the progress */
     struct progress progress; /* the command ends it before it prints */
 
     /* Only the runner uses the other members. */

@@ -152,7 +152,6 @@ char *run_record_text(const struct experiment *experiment, const struct run_resu
     bytes_put(text, result->faults, experiment->scenario->fault_count * sizeof *result->faults);
     string_put(text, result->failure);
     word_put(text, (guint64)result->broken);
-    word_put(text, (guint64)result->wall_us);
     measures_put(text, result->measures, experiment->scenario);
     array_put(text, result->latencies);
     for (enum property property = HEAD_PROPERTIES; property < PROPERTY_COUNT; property++)
@@ -372,7 +371,6 @@ struct run_result *run_record_read(struct experiment *experiment, guint64 seed, 
     if (*result->failure == '\0')
         g_clear_pointer(&result->failure, g_free);
     result->broken = word_take(&reader) != 0;
-    result->wall_us = (gint64)word_take(&reader);
     result->measures = measures_take(&reader, experiment);
     result->latencies = array_take(&reader, sizeof(struct latency_bin));
     while (!reader.bad && reader.at != reader.end)

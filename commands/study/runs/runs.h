@@ -37,7 +37,7 @@ struct fault_outcome { /* in one run */
 /* Notes an event in the outcome of its fault. `outcomes` is by fault. */
 void fault_outcomes_note(struct fault_outcome *outcomes, const struct history_event *event);
 
-struct run_result { /* run_record.c stores each member for --resume */
+struct run_result { /* run_record.c stores its members for --resume */
     guint64 seed;
     struct measures *measures;
     struct history_totals totals;
@@ -46,7 +46,7 @@ struct run_result { /* run_record.c stores each member for --resume */
     struct fault_outcome *faults;            /* by fault */
     char *failure;                           /* why the run stopped early, see run_stopped(); NULL: it did not */
     gboolean broken;                         /* ... because a CHECK failed */
-    gint64 wall_us;                          /* duration of this run */
+    gint64 wall_us;                          /* duration of this run; 0: it comes from a journal */
     struct program_verdict *program_verdict; /* of a guest, whose runs are never resumed; otherwise NULL */
     const GArray *guest_remarks;             /* ... and the struct judgement that it owns */
     struct busy_times *busy;                 /* by group of consumers; NULL without full measures */
@@ -115,6 +115,16 @@ GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 run
  * measures in `expect` are narrow enough in all scenarios, or --runs is reached. */
 GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct seed_options *options,
                                      struct runner *runner);
+/* For a command that gives its experiments different numbers of seeds, in rounds. Before each round, `choose` gets the experiments with their judged results so far. It raises entries of `wanted`, which are their present numbers, and returns the most runs that can follow this round. */
+struct seed_chooser {
+    guint64 (*choose)(void *context, GPtrArray *experiments, guint64 *wanted);
+    void *context;
+};
+/* The same as experiments_run_precisely() with at most `runs` seeds. It ends when `choose` raises nothing. */
+GPtrArray *experiments_run_chosen(const GPtrArray *scenarios, guint64 seed, guint64 runs, struct seed_chooser chooser,
+                                  struct runner *runner);
+/* The most results that one of them has. */
+guint64 experiments_seeds(const GPtrArray *experiments);
 /* Runs and writes only the shard that --shard names. Returns the exit status. */
 int experiments_shard(const GPtrArray *scenarios, const struct study *study, const char *directory);
 void experiment_free(struct experiment *experiment);

@@ -1,0 +1,50 @@
+/* The cells of a table of failures, with their values by seed. Each cell ran with the first seeds of one sequence, so cells are compared seed by seed: with the same variant without faults, and with the others in their row. */
+#ifndef CRASHQ_RUN_MATRIX_CELLS_H
+#define CRASHQ_RUN_MATRIX_CELLS_H
+
+#include "analysis/result/matrix.h"
+#include "commands/lab/run/internal.h"
+
+struct cell {
+    const char *variant;
+    const struct experiment *experiment; /* NULL: it could not run */
+    guint point;
+    char *untested;                  /* why it must not be ranked; NULL: it may */
+    GArray *values[MATRIX_MEASURES]; /* struct measure, by seed. More is worse, so availability is the downtime */
+    struct scorecard card;           /* as people see it */
+};
+
+struct cells {
+    const struct tree_node *source;
+    guint sets, variants, calm;
+    struct cell *all;
+    double *p_values[MATRIX_MEASURES]; /* by cell and other variant: of the claim that the cell is worse; or NAN */
+};
+
+/* Of the judged experiments of the sweep. */
+struct cells cells_of(const struct sweep *sweep);
+void cells_clear(struct cells *cells);
+struct cell *cell_at(const struct cells *cells, guint set, guint variant);
+const char *set_name(const struct cells *cells, guint set);
+/* Maps each design of --replication that cannot run to the reason. */
+const struct tree_node *unsupported_designs(const struct tree_node *source);
+
+/* One run's value in a row of the cell's scorecard. */
+struct measure run_score(const struct cell *cell, const struct run_result *run, enum score_id row);
+/* Of the cell's values, or with `other`, of their differences. Seeds without a value are left out. */
+struct interval cell_interval(const struct cell *cell, const struct cell *other, enum matrix_measure id,
+                              double *ret_p_value);
+/* The impact that the faults have added. Every loss counts, and a longer stop counts with its whole length. */
+double blamed_amount(const struct cells *cells, guint set, guint variant, enum matrix_measure id);
+/* Whether the two are compared in this measure. Costs are compared only without faults. */
+bool pair_is_ranked(const struct cells *cells, guint set, const struct cell *cell, const struct cell *other,
+                    enum matrix_measure id);
+/* `other` is a variant in the cell's row. */
+bool is_significantly_worse(const struct cells *cells, const struct cell *cell, guint other, enum matrix_measure id);
+
+/* ---- matrix_seeds.c ---- */
+
+/* Marks the experiments whose further seeds, up to `runs`, could change what the table says. */
+void cells_find_open(const struct cells *cells, guint64 runs, bool *ret_open);
+
+#endif

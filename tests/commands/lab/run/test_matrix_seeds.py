@@ -1,0 +1,174 @@
+"""A table of failures simulates only the windows and the seeds that it needs, and shows a provisional table meanwhile."""
+import fcntl
+import os
+import pty
+import re
+import signal
+import struct
+import subprocess
+import termios
+
+import pytest
+
+ANY_VERDICT = 0, 1, 3
+
+
+def system(timeout="1s", rate="20/s", **more):
+    return {"cluster": {"nodes": 3, "detector": {"timeout": timeout}, "client-detector": {"timeout": timeout}}, "queues": {"q": {}},
+            "producers": {"web": {"queue": "q", "rate": rate}}, "consumers": {"w": {"queue": "q", "count": 2, "service": "10ms"}}, **more}
+
+
+def command(crashq, scenario, designs, faults):
+    return "compare", crashq.write("s.yaml", scenario), f"--replication={designs}", f"--faults={faults}"
+
+
+def table(crashq, scenario, designs, faults, *options):
+    text = crashq(*command(crashq, scenario, designs, faults), *options, status=ANY_VERDICT).stdout
+    return text, {row["name"]: row for row in crashq.result()["matrix"]["fault_sets"]}
+
+
+def runs(row):
+    return [cell["runs"] for cell in row["cells"]]
+
+
+def length(row):
+    return row["window"]["until"] - row["window"]["from"]
+
+
+# ---- windows ----
+
+
+def test_only_a_failure_that_needs_a_detector_gets_the_long_window(crashq):
+    text, rows = table(crashq, system("30s", "2/s"), "quorum", "process-dies,machine-dies,slow-network", "--runs=2")
+    assert [length(rows[name]) for name in ("none", "process-dies", "slow-network")] == [40] * 3
+    assert length(rows["machine-dies"]) > 4 * 60
+    assert re.findall(r"^(\S+)\+ ", text, re.M) == ["machine-dies"] and "measured for 40 s, and those with + for" in text
+
+
+def test_a_short_window_is_long_enough_for_the_jobs(crashq):
+    scenario = system("5m", "1/s", consumers={"w": {"queue": "q", "count": 40, "prefetch": 1, "service": "20s"}})
+    rows = table(crashq, scenario, "quorum", "process-dies,machine-dies", "--runs=2")[1]
+    assert length(rows["process-dies"]) == 4 * 5 * 20 < length(rows["machine-dies"])
+
+
+@pytest.mark.parametrize("profile", ["kafka-4", "nats-jetstream", "lavinmq"])
+def test_a_killed_leader_stays_down_until_it_is_replaced(crashq, profile):
+    scenario = system(profile=profile, cluster={"nodes": 3}, rate="5/s")
+    crashq("compare", crashq.write("s.yaml", scenario), "--replication=all", "--faults=process-dies", "--runs=3", "--out=r", status=ANY_VERDICT)
+    design = crashq.result("r")["matrix"]["variants"][-1]
+    crashq("run", "r/scenario.yaml", "--only", design, "--set=faults=process-dies", status=ANY_VERDICT)
+    down_s = length(crashq.result("r")["matrix"]["fault_sets"][1]) / 4
+    assert crashq.result()["failover"][0]["elected"] < down_s
+
+
+def test_needs_detector_is_true_or_false(crashq):
+    scenario = system(**{"fault-sets": {"own": {"needs-detector": "maybe", "faults": [{"at": "1s", "kill": "n1"}]}}})
+    assert "'needs-detector' is true or false" in crashq(*command(crashq, scenario, "quorum", "own"), status=2).stderr
+
+
+# ---- seeds ----
+
+
+def test_a_design_that_can_lose_messages_keeps_all_seeds(crashq):
+    text, rows = table(crashq, system(), "passive-async,active", "machine-dies")
+    assert rows["machine-dies"]["cells"][0]["runs"] == 10 > rows["machine-dies"]["cells"][1]["runs"]
+    assert re.search(r"Means of \d to 10 runs", text) and f"({runs(rows['machine-dies'])[1]} runs)" in text
+    assert "--runs" not in crashq("report", "out/latest", "--as=markdown").stdout.split("Repeat it")[1].split("crashq compare")[1].splitlines()[0]
+    crashq("plot", "out/latest", "--kind=matrix", "--measure=lost", "-o", "table.svg")
+
+
+@pytest.mark.parametrize("worker", [{"ack": "auto"}, {}])
+def test_a_worker_without_acks_can_lose_messages_too(crashq, worker):
+    scenario = system(consumers={"w": {"queue": "q", "count": 2, "service": "10ms", **worker}})
+    assert (runs(table(crashq, scenario, "quorum", "slow-network")[1]["slow-network"]) == [10]) == bool(worker)
+
+
+@pytest.mark.parametrize("expect, is_open", [({"max-outage": "5m"}, False), ({"max-outage": "15s"}, True), ({"max-outage": "1s"}, False),
+                                             ({"availability": "10%"}, False), ({"availability": "60%"}, True), ({"duplicated": 0}, True),
+                                             ({"lost": 0}, False)])
+def test_a_verdict_near_its_limit_gets_all_seeds(crashq, expect, is_open):
+    assert (runs(table(crashq, system(expect=expect), "quorum", "slow-network")[1]["slow-network"]) == [10]) == is_open
+
+
+def test_the_summary_ranks_as_with_all_seeds(crashq):
+    def rankings(*options):
+        rows = table(crashq, system(), "active,passive-sync,quorum", "machine-dies,slow-follower", *options)[1]
+        return {(name, key): [cell[key]["worse_than"] for cell in row["cells"]] for name, row in rows.items() for key in ("availability", "confirm_median")}
+
+    assert rankings() == rankings("--runs=10") and "active" in rankings()["none", "confirm_median"][1]
+
+
+def test_runs_gives_every_cell_that_many(crashq):
+    assert all(runs(row) == [4, 4] for row in table(crashq, system(), "active,quorum", "machine-dies", "--runs=4")[1].values())
+
+
+def test_the_result_does_not_depend_on_jobs_or_shards(crashq):
+    words = command(crashq, system(), "passive-async,active", "machine-dies")
+    crashq(*words, "--jobs=1", "--out=one")
+    crashq(*words, "--jobs=5", "--out=five")
+    for shard in 1, 2:
+        crashq(*words, f"--shard={shard}/2", f"--out=shard{shard}")
+    crashq("merge", "shard1", "shard2", "--out=merged")
+    for name in "result.json", "runs.csv", "histograms.csv", ".crashq-seeds-done":
+        assert len({(crashq.directory / folder / name).read_bytes() for folder in ("one", "five", "merged")}) == 1, name
+
+
+# ---- finished runs ----
+
+
+def test_more_runs_cost_only_the_new_ones(crashq):
+    words = command(crashq, system(), "active,quorum", "machine-dies")
+    crashq(*words, "--runs=3", "--out=r")
+    assert "resuming after 12 finished runs" in crashq(*words, "--runs=5", "--out=r", "--resume").stderr
+    crashq(*words, "--runs=5", "--out=whole")
+    assert (crashq.directory / "r/result.json").read_bytes() == (crashq.directory / "whole/result.json").read_bytes()
+
+
+def test_finished_runs_are_found_without_out(crashq):
+    words = command(crashq, system(), "active,quorum", "machine-dies")
+    crashq(*words, "--runs=3")
+    assert "reusing the finished runs of 1 earlier result" in crashq(*words, "--runs=5", "--resume").stderr
+    assert "reusing" not in crashq(*command(crashq, system(rate="21/s"), "active,quorum", "machine-dies"), "--runs=6", "--resume").stderr
+
+
+# ---- the provisional table ----
+
+
+def on_terminal(crashq, words, rows=50, interrupts=False):
+    """Returns the exit status and the output."""
+    master, terminal = pty.openpty()
+    fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("4H", rows, 120, 0, 0))
+    process = subprocess.Popen([os.environ["CRASHQ"], *words, "--jobs=1"], cwd=crashq.directory, stdout=terminal, stderr=terminal,
+                               env=os.environ | {"NO_COLOR": "1", "TERM": "xterm"})
+    os.close(terminal)
+    output = b""
+    try:
+        while chunk := os.read(master, 65536):
+            output += chunk
+            if interrupts and b"PROVISIONAL" in output:
+                process.send_signal(signal.SIGINT)
+                interrupts = False
+    except OSError:  # Linux ends the output of a terminal this way
+        pass
+    os.close(master)
+    return process.wait(), output.decode().replace("\r\n", "\n")
+
+
+@pytest.mark.parametrize("rows", [50, 10])
+def test_a_terminal_shows_a_provisional_table_and_replaces_it(crashq, rows):
+    words = command(crashq, system(), "passive-async,active", "machine-dies")
+    status, output = on_terminal(crashq, words, rows)
+    drawn = re.findall(r"\033\[\?7l(PROVISIONAL.*?)\033\[\?7h.*?\033\[(\d+)A\033\[J", output, re.S)
+    assert status == 0 and len(drawn) == output.count("PROVISIONAL") > 0
+    assert drawn[0][0].startswith("PROVISIONAL after 1 run of each cell: it can miss a loss.") and "\nno fault " in drawn[0][0]
+    assert all(text.count("\n") == int(erased) < rows for text, erased in drawn)
+    shown = crashq.result()
+    assert "PROVISIONAL" not in crashq(*words).stdout and crashq.result() == shown
+
+
+def test_ctrl_c_keeps_the_provisional_table(crashq):
+    status, output = on_terminal(crashq, (*command(crashq, system(), "passive-async,active", "machine-dies"), "--runs=100000"), interrupts=True)
+    result = crashq.result()
+    assert status == 130 and 1 <= result["runs"] < result["asked"]
+    assert "UNSURE  this table is provisional, and can miss a loss" in output and f"crashq ended after {result['runs']} of 100000 runs" in output
+    assert all(runs(row) == [result["runs"]] * 2 for row in result["matrix"]["fault_sets"])
