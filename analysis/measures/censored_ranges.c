@@ -8,6 +8,7 @@
 #include "analysis/measures/groups.h"
 #include "analysis/measures/job_measures.h"
 #include "analysis/measures/measures_parts.h"
+#include "analysis/measures/unserved_jobs.h"
 
 static struct value_range at_least(unsigned censored, double value)
 {
@@ -478,12 +479,19 @@ static struct value_range latency_by_fault_range(const struct measured_run *run,
     return statistic_range(&run->traffic->censoring->latency[LATENCY_FAULTS + run->subject], run->name, value);
 }
 
+/* A wait goes on for as long as the outage that causes it. */
+static struct value_range doubtful_outage_range(const struct measured_run *run, double value)
+{
+    return run->name == DOUBT_WAITING ? processing_range(run, value) : at_least(0, value);
+}
+
 range_getter *censoring_range_getter(const char *pattern)
 {
     static const struct {
         const char *pattern; /* the first one that matches counts */
         range_getter *get;
     } rows[] = {{"outage.work.*", work_outage_range},
+                {"outage.doubtful.*", doubtful_outage_range},
                 {"availability.work.uptime", work_uptime_range},
                 {"availability.work.requests", NULL},
                 {"dependencies.*.longest_stop.*", dependency_stop_range},

@@ -125,8 +125,9 @@ def test_the_lost_row_shows_the_tested_number(crashq):
 def test_csv_keeps_its_rows_and_appends_the_new_ones(crashq):
     printed(crashq, "run", "retry-latency", "--set", "expect={on-time: 99% within 30s}")
     values = {row["row"]: row["value"] for row in csv.DictReader(io.StringIO(crashq("report", "out/latest", "--as", "csv").stdout))}
-    assert list(values)[-14:] == ["backlog", "on_time", "deadline", "jobs", "success_median", "success_p99", "success_max", "outage_deadline",
-                                  "reordered", "bytes_per_message", "work_availability", "work_outage", "work_stop", "work_late"]
+    assert list(values)[-15:] == ["backlog", "on_time", "deadline", "jobs", "success_median", "success_p99", "success_max", "outage_deadline",
+                                  "reordered", "bytes_per_message", "work_availability", "work_outage", "work_stop", "work_late",
+                                  "forgotten"]
     assert values["delivery_availability"] == "1" and float(values["end_to_end_p99"]) < 1
 
 

@@ -172,7 +172,8 @@ static void an_overview_has_no_events_of_messages_except_losses(void **state)
     (void)state;
     story_is(power_loss, 1, &(struct trace_filter){.scope = TRACE_CLUSTER},
              "powered off by fault 'outage', lost the data that was not on disk\n"
-             "message web.1/1 and 2 more are lost\n"
+             "message web.1/2 and 1 more are lost\n"
+             "message web.1/1 is forgotten by the broker\n"
              "started again\n"
              "disconnected from n1\n"
              "connected to n1\n"

@@ -46,7 +46,7 @@ def test_a_useless_bound_is_printed_as_unknown(crashq):
 
 
 def test_a_bound_that_decides_an_expectation_is_printed(crashq):
-    _, text = estimate(crashq, "shared-store", "queues.jobs.ttl=1h", "expect.loss-chance=99.9999%")
+    _, text = estimate(crashq, "shared-store", "queues.jobs.ttl=1h", "horizon=4d", "expect.loss-chance=99%")
     assert "unknown (queues" not in text
 
 

@@ -20,6 +20,7 @@ struct subject {
     "cluster.(nodes|boot-time|disk.(append|fsync|bandwidth)|client-detector.timeout)|network.(latency|loss)|"          \
     "queues.q.(replication|replicas|confirm-after)|"                                                                   \
     "producers.p.(count|queue|every|messages|size|confirms|acks|deadline|retry.(timeout|attempts)|batch..*)|"          \
+    "producers.p.(rate|routing-key)|"                                                                                  \
     "consumers.c.(count|queue|service|ack)|.*.connect-timeout"
 /* These change no simulated message either. */
 #define IDLE "cluster.verify|producers.p.(bodies|body|content-type)"
