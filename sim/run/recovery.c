@@ -6,18 +6,13 @@
  * else has happened meanwhile. So a system that is stuck, loses or duplicates messages, or has a backlog has no clean
  * cohorts. It has recovered after a streak of them that is about as fast as the last streak before the first fault,
  * which a slowly growing overload never is. */
-#include <math.h>
-
 #include "sim/run/simulator_state.h"
-#include "sim/scenario/load_sample.h"
 
 enum {
-    PERIOD_MESSAGES = 100, /* their mean time is then within about 10 % of its true value */
-    PERIOD_JOBS = 20,      /* hardly any job takes this many times the mean */
-    SAMPLE_COPIES = 20,    /* the streak and the sample each last this share of the remaining load, or longer */
+    SAMPLE_COPIES = 20,  /* the streak and the sample each last this share of the remaining load, or longer */
+    DEADLINE_MEANS = 20, /* hardly any message takes this many times the mean */
 };
 #define SLOWDOWN_MAX 1.25 /* of a recovered system */
-#define PERIOD_LEAST_NS (100 * NS_PER_MS)
 
 struct cohort {
     int64_t owed, paid; /* confirms and completions */
@@ -27,11 +22,9 @@ struct cohort {
 struct producer_mark {
     uint64_t latest;    /* the sequence number of its last message */
     uint64_t before[2]; /* the same when the current cohort began, and the previous one */
-    uint32_t dues;      /* of each message */
 };
 
 struct recovery {
-    int64_t period_ns;
     struct cohort cohorts[2]; /* the current one, and the previous one */
     bool is_disturbed;        /* in this period */
     struct cohort streak;     /* the sum of the clean cohorts since `streak_ns` */
@@ -47,9 +40,10 @@ static void message_attempted(struct simulator *sim, const struct message *messa
 {
     struct producer_mark *mark = &sim->recovery->marks[message->producer];
     struct cohort *cohort = &sim->recovery->cohorts[0];
+    uint32_t dues = sim->scenario->producers[sim->shape->actors[message->producer].group].dues;
     mark->latest = message->sequence;
-    cohort->owed += mark->dues;
-    cohort->waited_ns -= (double)sim->now_ns * mark->dues;
+    cohort->owed += dues;
+    cohort->waited_ns -= (double)sim->now_ns * dues;
 }
 
 static void due_paid(struct simulator *sim, const struct message *message)
@@ -138,51 +132,47 @@ static bool faults_are_over(const struct simulator *sim)
     return true;
 }
 
-static void recovery_due(struct simulator *sim, const struct due *due)
+/* If some jobs are late even without a fault, a short sample would give a poor estimate of their share. */
+static bool sample_can_begin(const struct simulator *sim, int64_t sample_ns)
 {
     const struct scenario *scenario = sim->scenario;
-    struct recovery *recovery = sim->recovery;
-    int64_t left_ns = sim->branch.load_ns - sim->now_ns;
-    int64_t copies = left_ns / (2 * recovery->period_ns);
-    if (copies < 2 || sim->branch.load_ns != scenario->duration_ns)
+    const struct recovery *recovery = sim->recovery;
+    bool has_recovered = recovery->normal_ns > 0 && sim->now_ns - recovery->streak_ns >= sample_ns;
+    return has_recovered && sim->now_ns >= scenario->warm_up_ns &&
+           sim->now_ns - sample_ns >= scenario->sample.steady_ns &&
+           (double)scenario->sample.deadline_ns > DEADLINE_MEANS * recovery->normal_ns;
+}
+
+static void recovery_due(struct simulator *sim, const struct due *due)
+{
+    int64_t period_ns = sim->scenario->sample.period_ns, left_ns = sim->branch.load_ns - sim->now_ns;
+    int64_t copies = left_ns / (2 * period_ns);
+    if (copies < 2 || sim->branch.load_ns != sim->scenario->duration_ns)
         return;
     cohorts_advance(sim);
     if (!faults_are_over(sim) || !simulator_is_whole(sim))
-        recovery->streak_ns = sim->now_ns;
+        sim->recovery->streak_ns = sim->now_ns;
     int64_t sample_ns = left_ns / (copies < SAMPLE_COPIES ? copies : SAMPLE_COPIES);
-    bool has_recovered = sim->now_ns - recovery->streak_ns >= sample_ns && recovery->normal_ns > 0;
-    /* If some jobs were late without a fault, a short sample would give a poor estimate of their share. */
-    if (has_recovered && sim->now_ns >= scenario->warm_up_ns &&
-        deadlines_exceed(scenario, PERIOD_JOBS * recovery->normal_ns) &&
-        load_stays_the_same(scenario, (struct load_period){recovery->streak_ns, scenario->duration_ns})) {
-        simulator_record(sim,
-                         &(struct history_event){.kind = HISTORY_PHASE, .value = PHASE_SAMPLE, .late_ns = sample_ns});
-        arrivals_end(sim, sim->now_ns + sample_ns);
+    if (!sample_can_begin(sim, sample_ns)) {
+        event_queue_push(&sim->queue, sim->now_ns + period_ns, due);
         return;
     }
-    event_queue_push(&sim->queue, sim->now_ns + recovery->period_ns, due);
+    simulator_record(sim, &(struct history_event){.kind = HISTORY_PHASE, .value = PHASE_SAMPLE, .late_ns = sample_ns});
+    arrivals_end(sim, sim->now_ns + sample_ns);
 }
 
 /* ---- the behaviour ---- */
 
 static uint64_t recovery_bytes(const struct world_shape *shape)
 {
-    return load_may_end_early(shape->scenario)
-               ? sizeof(struct recovery) + shape->actor_count * sizeof(struct producer_mark)
-               : 0;
+    if (shape->scenario->sample.period_ns == 0)
+        return 0;
+    return sizeof(struct recovery) + shape->actor_count * sizeof(struct producer_mark);
 }
 
 static void recovery_begin(struct simulator *sim)
 {
-    const struct scenario *scenario = sim->scenario;
-    double period_ns = fmax(PERIOD_MESSAGES / offered_rate_max(scenario), PERIOD_JOBS * offered_job_ns_max(scenario));
-    sim->recovery->period_ns = (int64_t)fmin(fmax(period_ns, PERIOD_LEAST_NS), (double)scenario->duration_ns);
-    for (uint32_t actor = sim->shape->node_count; actor < sim->shape->actor_count; actor++) {
-        const struct shape_actor *client = &sim->shape->actors[actor];
-        if (client->kind == CLIENT_PRODUCER)
-            sim->recovery->marks[actor].dues = message_dues(scenario, &scenario->producers[client->group]);
-    }
-    event_queue_push(&sim->queue, sim->recovery->period_ns, &(struct due){.kind = DUE_RECOVERY});
+    event_queue_push(&sim->queue, sim->scenario->sample.period_ns, &(struct due){.kind = DUE_RECOVERY});
 }
 
 const struct behaviour behaviour_recovery = {

@@ -29,29 +29,29 @@
 
 enum due_kind {
     DUE_ARRIVE = BEHAVIOUR_COUNT, /* something arrives at an end; argument: enum action_kind */
-    DUE_SERVE,                    /* ... and was not held up by a cut */
-    DUE_APPLY,                    /* argument: enum action_kind */
-    DUE_WORKED,                   /* actor: its current work is done */
-    DUE_RETRANSMIT,               /* connection, end: TCP retransmits the packets that a cut held up */
-    DUE_HEARTBEAT_SEND,           /* connection, end: that end may have to send a heartbeat; value: when this was due */
-    DUE_HEARTBEAT_CHECK,          /* connection, end: its detector checks its peer */
-    DUE_HEARTBEAT_ARRIVES,        /* connection, end: a heartbeat arrives there; value: its number, or 0 */
-    DUE_FAULT,                    /* argument: the fault begins (or is due again) */
-    DUE_FAULT_AGAIN,              /* argument: the fault; actor: its target, on which it has not begun completely */
-    DUE_FAULT_TURN,               /* argument: the fault, which hits its next node */
+    DUE_SERVE,             /* ... and was not held up by a cut */
+    DUE_APPLY,             /* argument: enum action_kind */
+    DUE_WORKED,            /* actor: its current work is done */
+    DUE_RETRANSMIT,        /* connection, end: TCP retransmits the packets that a cut held up */
+    DUE_HEARTBEAT_SEND,    /* connection, end: that end may have to send a heartbeat; value: when this was due */
+    DUE_HEARTBEAT_CHECK,   /* connection, end: its detector checks its peer */
+    DUE_HEARTBEAT_ARRIVES, /* connection, end: a heartbeat arrives there; value: its number, or 0 */
+    DUE_FAULT,             /* argument: the fault begins (or is due again) */
+    DUE_FAULT_AGAIN,       /* argument: the fault; actor: its target, on which it has not begun completely */
+    DUE_FAULT_TURN,        /* argument: the fault, which hits its next node */
     DUE_FAULT_OVER, /* argument: the fault; actor: its target; connection: the far end of a link, or the target again */
     DUE_HEALTH_CHECK, /* actor: the node that the load balancer checks */
     DUE_REVIEW,
     DUE_LOAD_ENDS,
     DUE_END,
-    DUE_WIRE,   /* guest_connections.h */
+    DUE_WIRE, /* guest_connections.h */
     DUE_SAMPLE, /* argument: the number of a sample of the limits */
 };
 
 enum orphan { /* a socket that its client has closed with unsent data */
-              ORPHAN_NONE,
-              ORPHAN_RESUMED, /* its first segment has arrived */
-              ORPHAN_RESET,   /* it has answered a packet of the node with a reset, and is gone */
+    ORPHAN_NONE,
+    ORPHAN_RESUMED, /* its first segment has arrived */
+    ORPHAN_RESET,   /* it has answered a packet of the node with a reset, and is gone */
 };
 
 struct lane {            /* one direction of one connection */
@@ -62,21 +62,21 @@ struct lane {            /* one direction of one connection */
     uint32_t stalled[4]; /* held up by a cut: openings, frames, notices, heartbeats */
     uint8_t retries;     /* retransmissions since the cut was noticed */
     uint8_t retransmitting;
-    uint16_t cuts;        /* active faults that cut this direction */
-    uint16_t degraded;    /* 1 + the fault that slows it or makes it lose packets; 0: none */
-    struct watch watch;   /* traffic that the detectors at this end have not seen yet (detectors.h) */
-    int64_t heard_ns;     /* when something last arrived from the peer, by the clock of this end */
-    uint64_t heartbeats;  /* sent so far over both slots of the pair (kept at the first): numbers their draws */
-    uint64_t openings;    /* ... and how often its end opened */
-    int64_t sent_ns;      /* when the other end last sent something */
-    uint32_t forgotten;   /* 1: the node at this end has lost its power, and the peer does not know */
-    uint16_t woken;       /* 1: the detectors of this spare connection run (heartbeat.c); kept at end 0 */
-    uint16_t ended;       /* 1: the end of the connection has arrived, and may still wait for its actor */
-    uint8_t probes;       /* `tcp: linux`: 1: a tail loss probe has preceded the retransmissions */
-    bool answered;        /* ... the last frame of this end has followed one from the other end promptly */
-    uint8_t orphan;       /* ... enum orphan, of the other end */
-    uint8_t crossing;     /* the sender's zone * ZONES_MAX + the receiver's zone; 0: it stays within a zone */
-    uint16_t impairments; /* active `delay` and `packet-loss` faults; host_slot.impaired lists them */
+    uint16_t cuts;           /* active faults that cut this direction */
+    uint16_t degraded;       /* 1 + the fault that slows it or makes it lose packets; 0: none */
+    struct watch watch;      /* traffic that the detectors at this end have not seen yet (detectors.h) */
+    int64_t heard_ns;        /* when something last arrived from the peer, by the clock of this end */
+    uint64_t heartbeats;     /* sent so far over both slots of the pair (kept at the first): numbers their draws */
+    uint64_t openings;       /* ... and how often its end opened */
+    int64_t sent_ns;         /* when the other end last sent something */
+    uint32_t forgotten;      /* 1: the node at this end has lost its power, and the peer does not know */
+    uint16_t woken;          /* 1: the detectors of this spare connection run (heartbeat.c); kept at end 0 */
+    uint16_t ended;          /* 1: the end of the connection has arrived, and may still wait for its actor */
+    uint8_t probes;          /* `tcp: linux`: 1: a tail loss probe has preceded the retransmissions */
+    bool answered;           /* ... the last frame of this end has followed one from the other end promptly */
+    uint8_t orphan;          /* ... enum orphan, of the other end */
+    uint8_t crossing;        /* the sender's zone * ZONES_MAX + the receiver's zone; 0: it stays within a zone */
+    uint16_t impairments;    /* active `delay` and `packet-loss` faults; host_slot.impaired lists them */
 };
 
 static inline bool lane_is_slowed(const struct lane *lane)
@@ -105,34 +105,34 @@ struct host_slot { /* the simulator's state of one actor */
     int64_t disk_until_ns; /* when the disk has completed all writes and fsyncs */
     int64_t fsync_due_ns;  /* end of the last fsync */
     event_handle fsync;
-    event_handle boot;   /* the node serves */
-    event_handle stop;   /* DUE_FAULT_AGAIN of a graceful shutdown */
-    int64_t stops_by_ns; /* ... its latest end; 0: there is none */
+    event_handle boot; /* the node serves */
+    event_handle stop; /* DUE_FAULT_AGAIN of a graceful shutdown */
+    int64_t stops_by_ns;               /* ... its latest end; 0: there is none */
     uint64_t stored_bytes;
     uint32_t written[WRITEBACK_S + 1]; /* records that a node wrote in each of the last seconds, by second */
     int64_t written_s;                 /* the last of these seconds */
-    uint64_t identity;                 /* digest of its name: keys its draws */
-    uint64_t draws[DRAW_PURPOSES];     /* draws so far, for each purpose */
-    uint32_t generation;               /* crashes so far */
-    uint16_t pauses;                   /* active faults that pause it */
-    uint16_t stalls;                   /* active faults that suspend the work of a consumer */
-    uint16_t silent;                   /* without power: peers hear nothing until it is back */
-    uint16_t unnoticed;                /* killed, and only their detectors tell the other nodes */
-    bool halted;                       /* a behaviour has stopped it, and will call fault_end_halt() */
-    bool granted;                      /* hooks.leave_ns has let it stop */
-    bool restarts;                     /* ... and then restart, because its fault is over */
-    bool stopped;                      /* it ends in good order just now */
-    int64_t paused_ns;                 /* the begin of its last pause */
-    uint32_t disk_error;               /* 1 + the active fault that fails its disk; 0: none */
-    uint32_t failed_writes;            /* ... since it began */
+    uint64_t identity;             /* digest of its name: keys its draws */
+    uint64_t draws[DRAW_PURPOSES]; /* draws so far, for each purpose */
+    uint32_t generation;           /* crashes so far */
+    uint16_t pauses;               /* active faults that pause it */
+    uint16_t stalls;               /* active faults that suspend the work of a consumer */
+    uint16_t silent;               /* without power: peers hear nothing until it is back */
+    uint16_t unnoticed;            /* killed, and only their detectors tell the other nodes */
+    bool halted;                   /* a behaviour has stopped it, and will call fault_end_halt() */
+    bool granted;                  /* hooks.leave_ns has let it stop */
+    bool restarts;                 /* ... and then restart, because its fault is over */
+    bool stopped;                  /* it ends in good order just now */
+    int64_t paused_ns;             /* the begin of its last pause */
+    uint32_t disk_error;           /* 1 + the active fault that fails its disk; 0: none */
+    uint32_t failed_writes;        /* ... since it began */
     event_handle timer[TIMERS_MAX];
     int64_t timer_ns[TIMERS_MAX]; /* when they are due, by its monotonic clock */
     int64_t corrected_ns;         /* the gain of that clock that was taken out of its wall clock */
-    struct vector waiting;        /* struct due: tokens that wait for the end of a pause, or of a task */
-    struct vector cpu_queue;      /* struct due: tokens that wait for the CPU of a node */
-    struct vector slowing;        /* uint32_t: the active faults that change its speed, in the order of their begin */
-    uint64_t cpu_taken;           /* tokens at the head of cpu_queue that were already taken */
-    struct vector impaired; /* struct fault_target: `delay` and `packet-loss` on its links to lower-numbered actors */
+    struct vector waiting;   /* struct due: tokens that wait for the end of a pause, or of a task */
+    struct vector cpu_queue; /* struct due: tokens that wait for the CPU of a node */
+    struct vector slowing;   /* uint32_t: the active faults that change its speed, in the order of their begin */
+    uint64_t cpu_taken;      /* tokens at the head of cpu_queue that were already taken */
+    struct vector impaired;  /* struct fault_target: `delay` and `packet-loss` on its links to lower-numbered actors */
 };
 
 struct process { /* the arrivals of a producer */
@@ -163,7 +163,7 @@ struct fault_target {
     int64_t ends_ns; /* at the latest; NS_NEVER: it has no end */
 };
 
-struct watcher_layout {                /* of simulator.arrivals */
+struct watcher_layout { /* of simulator.arrivals */
     uint64_t client_bytes, node_bytes; /* of the watchers at one end of a client's connection, and between nodes */
     uint64_t offsets[DETECTORS_MAX];   /* of each detector within them */
 };
@@ -182,15 +182,15 @@ struct simulator {
     enum simulator_status status;
     char failure[WORLD_BOUND_TEXT];
     struct host_failure check; /* BROKEN */
-    struct run_branch branch;  /* without one, it has no faults and the scenario's duration */
+    struct run_branch branch;      /* without one, it has no faults and the scenario's duration */
     event_handle load_ends, run_ends;
     int64_t arrivals_end_ns; /* of the load phase, unless recovery.c has ended the arrivals earlier */
-    int64_t calm_ns;         /* see simulator_calm_ns() */
+    int64_t calm_ns; /* see simulator_calm_ns() */
     bool load_over;
-    bool clocked;          /* the world reads `clocks` */
-    bool half_open;        /* a lane was `forgotten` */
-    bool calm_links;       /* see shape_hears_clients_in_time() */
-    bool drifted;          /* the monotonic clock of some node may differ from the true time */
+    bool clocked;   /* the world reads `clocks` */
+    bool half_open; /* a lane was `forgotten` */
+    bool calm_links; /* see shape_hears_clients_in_time() */
+    bool drifted;   /* the monotonic clock of some node may differ from the true time */
     bool disturbed;        /* a fault began or ended since the last review */
     uint32_t armed;        /* number of faults that exist by now; a guest injects further ones */
     uint64_t awaited;      /* bit per enum event_kind that a fault waits for */
@@ -198,38 +198,38 @@ struct simulator {
     struct balancer balancer;
     struct node_clock clocks[NODES_MAX];
     struct verifier *verifier; /* NULL without scenario->verifies */
-    struct wires *wires;       /* of scenario->guest; NULL: none */
+    struct wires *wires; /* of scenario->guest; NULL: none */
     /* arrays in the same allocation, after this struct */
-    struct host_slot *host_slots;   /* by actor */
-    struct lane *lanes;             /* connection * 2 + end */
+    struct host_slot *host_slots; /* by actor */
+    struct lane *lanes;           /* connection * 2 + end */
     struct lossy_lane *lossy_lanes; /* the same; NULL: the scenario loses no packets */
-    uint32_t *generations;          /* by connection */
-    struct process *processes;      /* by client */
-    struct fault_state *faults;     /* by fault */
-    struct role_seen *roles;        /* by role_index(), if a fault waits for an event */
-    unsigned char *arrivals;        /* the state of the failure detectors (detectors.h) */
-    BEHAVIOURS(BEHAVIOUR_STATE)     /* NULL: it is not active */
+    uint32_t *generations;        /* by connection */
+    struct process *processes;    /* by client */
+    struct fault_state *faults;   /* by fault */
+    struct role_seen *roles;      /* by role_index(), if a fault waits for an event */
+    unsigned char *arrivals;      /* the state of the failure detectors (detectors.h) */
+    BEHAVIOURS(BEHAVIOUR_STATE)   /* NULL: it is not active */
     struct watcher_layout watchers;
-    uint64_t range_bytes;                    /* of this struct and the arrays */
-    uint64_t own_bytes;                      /* ... without the states of the behaviours, which come last */
-    struct simulator_tables *tables;         /* no state of the run */
+    uint64_t range_bytes;         /* of this struct and the arrays */
+    uint64_t own_bytes;           /* ... without the states of the behaviours, which come last */
+    struct simulator_tables *tables; /* no state of the run */
     struct hooks hooks[BEHAVIOUR_COUNT + 1]; /* see FOR_HOOKS() */
 };
 
 /* simulator.c: applies an action now, and assigns due times to everything that it made pending */
 void simulator_apply(struct simulator *sim, struct action *action);
-bool simulator_try(struct simulator *sim, struct action action);             /* false: it is not possible now */
+bool simulator_try(struct simulator *sim, struct action action); /* false: it is not possible now */
 void simulator_judge(struct simulator *sim, const struct observation *seen); /* made outside the world */
 void simulator_record(struct simulator *sim, struct history_event *event);
 bool simulator_is_whole(const struct simulator *sim); /* all actors run, and reach and trust each other */
-void simulator_plan_end(struct simulator *sim);       /* of the load phase and of the run */
+void simulator_plan_end(struct simulator *sim); /* of the load phase and of the run */
 void simulator_use_tables(struct simulator *sim, struct simulator_tables *tables);
 
 /* snapshot.c: whether the scenario of the present branch lacks this occurrence of a fault */
 bool branch_lacks(const struct simulator *sim, uint32_t fault);
 
 /* pending.c */
-void processes_init(struct simulator *sim);               /* the arrivals of all producers */
+void processes_init(struct simulator *sim); /* the arrivals of all producers */
 void arrivals_end(struct simulator *sim, int64_t end_ns); /* no message comes due after this time */
 void pending_timer_again(struct simulator *sim, uint32_t actor, uint16_t timer, int64_t after_ns); /* it is armed */
 void pending_schedule(struct simulator *sim, const struct world_effects *effects);
@@ -272,7 +272,7 @@ uint32_t network_connection(const struct simulator *sim, uint32_t actor, uint32_
 
 /* heartbeat.c */
 void heartbeat_opened(struct simulator *sim, uint32_t connection, unsigned end); /* that end is open from now on */
-void heartbeat_wake(struct simulator *sim, const struct fault_target *target);   /* a fault has hit it */
+void heartbeat_wake(struct simulator *sim, const struct fault_target *target); /* a fault has hit it */
 void heartbeat_send(struct simulator *sim, const struct due *due);
 void heartbeat_check(struct simulator *sim, const struct due *due);
 void heartbeat_arrive(struct simulator *sim, const struct due *due);
@@ -283,9 +283,9 @@ void heartbeat_released(struct simulator *sim, uint32_t connection, unsigned end
 void station_serve(struct simulator *sim, const struct due *due); /* waits for the CPU, then applies */
 void station_admit(struct simulator *sim, const struct due *due); /* the same for a token that is not void */
 void station_apply(struct simulator *sim, const struct due *due);
-void station_worked(struct simulator *sim, uint32_t actor);           /* its current work is done */
-void station_wait(struct simulator *sim, const struct due *due);      /* waits for the end of the actor's pause */
-void station_resume(struct simulator *sim, uint32_t actor);           /* a pause or a stall is over */
+void station_worked(struct simulator *sim, uint32_t actor);      /* its current work is done */
+void station_wait(struct simulator *sim, const struct due *due); /* waits for the end of the actor's pause */
+void station_resume(struct simulator *sim, uint32_t actor);      /* a pause or a stall is over */
 void station_heartbeat(struct simulator *sim, const struct due *due); /* DUE_HEARTBEAT_SEND or _CHECK */
 void station_crashed(struct simulator *sim, uint32_t actor);
 bool due_of_connection(const struct due *due);
@@ -297,7 +297,7 @@ void work_end(struct simulator *sim, uint32_t actor); /* done or cancelled */
 
 /* reviews.c: reports the passage of time to the judge of liveness */
 void reviews_init(struct simulator *sim);
-void reviews_disturbed(struct simulator *sim);                                /* a fault begins or ends */
+void reviews_disturbed(struct simulator *sim); /* a fault begins or ends */
 void reviews_fault(struct simulator *sim, const struct fault_target *target); /* it has begun */
 void reviews_restart(struct simulator *sim, uint32_t actor);
 void reviews_due(struct simulator *sim);

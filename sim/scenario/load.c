@@ -6,6 +6,7 @@
 
 #include "models/base/limits.h"
 #include "models/base/units.h"
+#include "sim/scenario/load_sample.h"
 #include "sim/scenario/changing_load.h"
 #include "sim/scenario/consumer_type.h"
 #include "sim/scenario/designs.h"
@@ -180,6 +181,8 @@ void scenario_read(struct loading *loading, const struct tree_node *written)
     const struct tree_node *root = scaled ? scaled : written;
     sections_read(loading, root);
     bool valid = !problems_any(&loading->problems);
+    if (valid)
+        load_sample_plan(scenario);
     bool fills = loading->filled || (!loading->bare && (scenario->profile || !loading->problems.point));
     if (valid && (scenario->broker.name || scenario->horizon_ns > 0 || scale_factor(root) > 1 || fills))
         scenario->tree = explain_fill(scenario, root);

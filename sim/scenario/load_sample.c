@@ -5,8 +5,15 @@
 #include <math.h>
 
 #include "models/base/rate_curve.h"
+#include "models/base/units.h"
+#include "sim/scenario/offered_load.h"
 #include "sim/scenario/tables.h"
 
+enum {
+    PERIOD_MESSAGES = 100, /* their mean time is then within about 10 % of its true value */
+    PERIOD_JOBS = 20,      /* hardly any job takes this many times the mean */
+};
+#define PERIOD_LEAST_NS (100 * NS_PER_MS)
 #define RATE_CHANGE_MAX 1.1 /* of a rate curve in the time that a sample stands for */
 
 /* The groups of a log each read every record, but the consumers of a queue share its messages. */
@@ -18,7 +25,7 @@ static uint32_t queue_readers(const struct scenario *scenario, uint32_t queue)
     return scenario->queues[queue].is_log ? MIN(groups, scenario->queues[queue].topic.groups) : MIN(groups, 1);
 }
 
-uint32_t message_dues(const struct scenario *scenario, const struct scenario_producer *producer)
+static uint32_t message_dues(const struct scenario *scenario, const struct scenario_producer *producer)
 {
     uint32_t dues = producer->confirms;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
@@ -44,7 +51,7 @@ static bool consumer_fails_by_chance(const struct scenario_consumer *consumer)
            consumer->attempts_may_fail;
 }
 
-bool load_may_end_early(const struct scenario *scenario)
+static bool may_end_early(const struct scenario *scenario)
 {
     bool may = scenario->ends_when_recovered && scenario->guest == NULL && !scenario->has_autoscaling &&
                !scenario->has_alarms && scenario->loss_ppm == 0 && scenario_tables.covers_window != NULL;
@@ -70,21 +77,53 @@ static bool curve_is_flat(const struct rate_curve *curve, struct load_period per
     return most <= RATE_CHANGE_MAX * least;
 }
 
-bool load_stays_the_same(const struct scenario *scenario, struct load_period period)
+static bool curves_are_flat(const struct scenario *scenario, struct load_period period)
 {
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         if (scenario->producers[i].curve != NULL && !curve_is_flat(scenario->producers[i].curve, period))
             return false;
-    return offered_utilisation(scenario, period) < 1;
+    return true;
 }
 
-bool deadlines_exceed(const struct scenario *scenario, double time_ns)
+/* A curve that is flat from some time on is also flat from any later one, so this can bisect. */
+static int64_t steady_ns(const struct scenario *scenario)
 {
-    bool exceed = !scenario->sets_deadline || (double)scenario->deadline_ns > time_ns;
-    exceed &= scenario->on_time_ns == 0 || (double)scenario->on_time_ns > time_ns;
+    int64_t low_ns = 0, high_ns = scenario->duration_ns - 1;
+    while (high_ns - low_ns > PERIOD_LEAST_NS) {
+        int64_t middle_ns = low_ns + (high_ns - low_ns) / 2;
+        if (curves_are_flat(scenario, (struct load_period){middle_ns, scenario->duration_ns}))
+            high_ns = middle_ns;
+        else
+            low_ns = middle_ns;
+    }
+    return offered_utilisation(scenario, (struct load_period){high_ns, scenario->duration_ns}) < 1 ? high_ns : NS_NEVER;
+}
+
+/* A deadline of 0 is none. */
+static int64_t earlier_ns(int64_t ns, int64_t deadline_ns)
+{
+    return deadline_ns > 0 ? MIN(ns, deadline_ns) : ns;
+}
+
+static int64_t shortest_deadline_ns(const struct scenario *scenario)
+{
+    int64_t ns = earlier_ns(scenario->sets_deadline ? scenario->deadline_ns : NS_NEVER, scenario->on_time_ns);
     for (uint32_t i = 0; i < scenario->producer_count; i++)
-        exceed &= scenario->producers[i].on_time_ns == 0 || (double)scenario->producers[i].on_time_ns > time_ns;
+        ns = earlier_ns(ns, scenario->producers[i].on_time_ns);
     for (uint32_t i = 0; i < scenario->queue_count; i++)
-        exceed &= scenario->queues[i].on_time_ns == 0 || (double)scenario->queues[i].on_time_ns > time_ns;
-    return exceed;
+        ns = earlier_ns(ns, scenario->queues[i].on_time_ns);
+    return ns;
+}
+
+void load_sample_plan(struct scenario *scenario)
+{
+    if (!may_end_early(scenario))
+        return;
+    double period_ns = fmax(PERIOD_MESSAGES / offered_rate_max(scenario), PERIOD_JOBS * offered_job_ns_max(scenario));
+    scenario->sample = (struct load_sample){
+        .period_ns = (int64_t)fmin(fmax(period_ns, PERIOD_LEAST_NS), (double)scenario->duration_ns),
+        .steady_ns = steady_ns(scenario),
+        .deadline_ns = shortest_deadline_ns(scenario)};
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        scenario->producers[i].dues = message_dues(scenario, &scenario->producers[i]);
 }

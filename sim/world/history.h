@@ -95,8 +95,8 @@ typedef void (*history_sink)(void *context, const struct history_event *event);
 
 #define LIMITS 8 /* the rows of sim/run/limits.c */
 
-struct history_totals {                                 /* kept by the scheduler */
-    uint64_t events;                                    /* actions applied */
+struct history_totals { /* kept by the scheduler */
+    uint64_t events; /* actions applied */
     uint64_t frames, frame_bytes, fsyncs, stored_bytes; /* heartbeats included */
     uint64_t heartbeats;
     uint64_t forced_stops;
@@ -106,8 +106,8 @@ struct history_totals {                                 /* kept by the scheduler
     uint64_t exercised[PROPERTY_COUNT], breaches[PROPERTY_COUNT];
     struct property_set violated; /* broken where they are promised */
     struct property_set pending;  /* obligations still open at the end of the run, too recent to judge */
-    int64_t disturbed_ns;         /* time at which the last fault began or ended */
-    struct mark_set marks;        /* rare situations that the run reached */
+    int64_t disturbed_ns; /* time at which the last fault began or ended */
+    struct mark_set marks; /* rare situations that the run reached */
     struct digest fingerprint;
     int64_t simulated_ns;
     uint64_t cross_zone_bytes; /* frames and heartbeats sent from one zone to another */
