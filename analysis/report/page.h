@@ -188,7 +188,8 @@ bool page_csv(GString *out, const GPtrArray *reports); /* each has scorecards, `
 void report_print(struct report *report);
 /* Prints only its title, origin and verdict, and frees it. The complete report follows with `verdict_shown`. */
 void report_print_verdict(struct report *report);
-/* Prints only its table of failures, below a warning, as far as the terminal has room. Frees it, and returns the number of lines. */
+/* Prints only its table of failures, below a warning, as far as the terminal has room. Frees it, and returns the number
+ * of lines. */
 guint report_print_provisional(struct report *report);
 void report_erase(guint lines); /* the last ones on the terminal */
 /* Whether a person watches standard output. */

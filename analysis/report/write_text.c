@@ -433,15 +433,20 @@ void report_print_verdict(struct report *report)
     report_free(report);
 }
 
-static GString *provisional_text(const struct report *report, struct screen screen)
+static GString *provisional_text(struct report *report, struct screen screen)
 {
     GString *text = g_string_new(NULL);
     g_autofree char *warning =
         g_strdup_printf("PROVISIONAL after %s: it can miss a loss. Ctrl-C keeps it.", report->runs);
     line_write(text, warning, 0, screen);
-    for (guint i = 0; i < report->blocks->len; i++)
-        if (block_is_matrix(report->blocks->pdata[i]))
-            table_write(text, report->blocks->pdata[i], false, screen.columns, screen);
+    for (guint i = 0; i < report->blocks->len; i++) {
+        struct page_block *block = report->blocks->pdata[i];
+        if (!block_is_matrix(block))
+            continue;
+        if (block->table.second_head > 0) /* room is short, so the costs wait */
+            g_ptr_array_set_size(block->table.cells, (gint)(block->table.second_head * block->table.aligns->len));
+        matrix_text_write(text, &block->table, (struct matrix_screen){screen.columns, screen.colours, false});
+    }
     return text;
 }
 
@@ -455,7 +460,7 @@ guint report_print_provisional(struct report *report)
     guint all = g_strv_length(lines), count = size.ws_row > 2 ? MIN(all, size.ws_row - 2U) : all;
     printf("\033[?7l");
     for (guint i = 0; i < count; i++)
-        printf("%s\n", i + 1 == count && count < all ? "..." : lines[i]);
+        printf("%s\n", i + 1 == count && count < all ? "... The rest needs a larger window, or Ctrl-C." : lines[i]);
     printf("\033[?7h");
     fflush(stdout);
     report_free(report);

@@ -115,7 +115,8 @@ char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant);
 char *matrix_number_words(struct json_object *point, enum measure_unit unit, struct interval value);
 /* "PASS", "FAIL max-outage 43s > 15s", "not tested" or "". */
 char *matrix_verdict_words(const struct fault_matrix *matrix, guint set, guint variant);
-/* Its numbers. A second line has the verdict, and its runs if other cells have more. A cell that was not tested has numbers only if they show an impact. */
+/* Its numbers. A second line has the verdict, and its runs if other cells have more. A cell that was not tested has
+ * numbers only if they show an impact. */
 char *matrix_cell_words(const struct fault_matrix *matrix, guint set, guint variant);
 /* "4.1 s", "≥ 10 s", or "–" if it was not measured. */
 char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure);

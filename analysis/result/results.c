@@ -236,8 +236,8 @@ static int live_variants_read(struct results *results, const char *directory, st
 struct sweep_reading {
     struct results *results;
     struct json_object *tree; /* of result.json */
-    GHashTable *points;       /* varied fields of a row -> struct result_variant; NULL: not wanted */
-    GArray *columns;          /* guint: the position of each varied path */
+    GHashTable *points; /* varied fields of a row -> struct result_variant; NULL: not wanted */
+    GArray *columns;    /* guint: the position of each varied path */
 };
 
 static const char *point_value(const struct sweep_reading *reading, guint index, const char *path)

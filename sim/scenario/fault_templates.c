@@ -23,6 +23,7 @@ struct fit {
     struct tree_node *example; /* the tree of the variant that gives the targets */
     struct fault_timing timing;
     struct tree_node *targets; /* maps each placeholder to a list */
+    bool keeps_duration;       /* --set gives the `duration`, so no window ends earlier */
     bool delays;               /* the time that is being filled in counts from the start of `timing` */
 };
 
@@ -212,7 +213,8 @@ static GPtrArray *variant_trees(const struct loading *loading, const struct tree
     return trees;
 }
 
-/* The targets come from the last variant that replicates their queue. `*ret_short` is for the sets that need no detector, and owns only its targets. False: a variant is invalid. */
+/* The targets come from the last variant that replicates their queue. `*ret_short` is for the sets that need no
+ * detector, and owns only its targets. False: a variant is invalid. */
 static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loading *loading,
                      const struct tree_node *root, const char *const *sets)
 {
@@ -225,6 +227,8 @@ static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loadin
         g_ptr_array_add(fit->variants, scenario);
     }
     fit->timing = fault_timing_fit(fit->variants, true);
+    for (const char *const *set = loading->problems.sets; set && *set; set++)
+        fit->keeps_duration |= g_str_has_prefix(*set, "duration=");
     guint example = trees->len - 1;
     while (example > 0 && target_queue(fit, fit->variants->pdata[example])->replication == REPLICATION_NONE)
         example--;
@@ -320,6 +324,14 @@ static void time_default(struct tree_node *map, const char *key, int64_t ns)
         tree_put(map, key, tree_text(text, map->at));
 }
 
+static struct fault_window standard_window(const struct fit *fit)
+{
+    struct fault_window window = fault_window_standard(fit->variants, fit->timing);
+    if (fit->keeps_duration)
+        window.until_ns = MAX(window.until_ns, fault_window_written(fit->variants).until_ns);
+    return window;
+}
+
 /* What the set states itself stays. */
 static void window_write(struct tree_node *set, struct fault_window window)
 {
@@ -397,8 +409,7 @@ static struct tree_node *set_fit(struct loading *loading, const struct fit *fit,
     bool uses_unit = set_uses(set, TIME_PATTERN);
     if (!uses_unit && !set_needs_catch_up(filled))
         return filled;
-    struct fault_window window =
-        uses_unit ? fault_window_standard(fit->variants, fit->timing) : fault_window_written(fit->variants);
+    struct fault_window window = uses_unit ? standard_window(fit) : fault_window_written(fit->variants);
     window_fill(*fit, filled, set);
     window_read(&window, filled);
     if (set_needs_catch_up(filled))
@@ -430,7 +441,8 @@ static bool has_zones(const struct fit *fit)
     return false;
 }
 
-/* Drops the rows that only come with a file and need zones. The row without faults needs no detector, so it gets the short standard window. */
+/* Drops the rows that only come with a file and need zones. The row without faults needs no detector, so it gets the
+ * short standard window. */
 static void rows_fit(struct loading *loading, const struct fit *fit, const struct fit *short_fit,
                      struct tree_node *root, struct tree_node *rows)
 {
@@ -448,7 +460,7 @@ static void rows_fit(struct loading *loading, const struct fit *fit, const struc
     if (!uses_unit)
         return;
     load_length_check(loading, fit, root);
-    window_write(tree_open(sets, FAULT_SET_NONE), fault_window_standard(fit->variants, short_fit->timing));
+    window_write(tree_open(sets, FAULT_SET_NONE), standard_window(short_fit));
 }
 
 static void sets_fit(struct loading *loading, const struct fit *long_fit, const struct fit *short_fit,

@@ -73,7 +73,6 @@ int determinism_verify(const struct scenario *scenario, const char *file, const 
 struct provisional { /* the table that the terminal shows while the runs go on */
     guint lines;
     guint messages; /* of the runner, when it was drawn */
-    gint64 shown_us;
 };
 
 struct sweep {

@@ -1,4 +1,5 @@
-/* The cells of a table of failures, with their values by seed. Each cell ran with the first seeds of one sequence, so cells are compared seed by seed: with the same variant without faults, and with the others in their row. */
+/* The cells of a table of failures, with their values by seed. Each cell ran with the first seeds of one sequence, so
+ * cells are compared seed by seed: with the same variant without faults, and with the others in their row. */
 #ifndef CRASHQ_RUN_MATRIX_CELLS_H
 #define CRASHQ_RUN_MATRIX_CELLS_H
 

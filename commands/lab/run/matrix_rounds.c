@@ -1,4 +1,5 @@
-/* Runs a table of failures in rounds of seeds. Between two rounds, it chooses the cells that go on, and shows the provisional table on a terminal. */
+/* Runs a table of failures in rounds of seeds. Between two rounds, it chooses the cells that go on, and shows the
+ * provisional table on a terminal. */
 #include <stdio.h>
 
 #include "analysis/report/report.h"
@@ -6,7 +7,6 @@
 
 /* A cell can end only after these numbers of seeds, because each decision is another chance to end too early. */
 enum { SEEDS_FEW = 3, SEEDS_SOME = 5 };
-#define REDRAW_EVERY_US (2 * G_TIME_SPAN_SECOND) /* building the report costs as much as a round of a small table */
 
 /* A regression gate must give both versions the same seeds, and --precision has its own rounds. */
 static bool has_rounds(const struct sweep *sweep)
@@ -38,9 +38,6 @@ void provisional_erase(struct sweep *sweep)
 
 static void provisional_show(struct sweep *sweep)
 {
-    gint64 now_us = g_get_monotonic_time();
-    if (sweep->provisional.shown_us != 0 && now_us - sweep->provisional.shown_us < REDRAW_EVERY_US)
-        return;
     sweep->paths = estimate_paths(sweep->experiments, &sweep->expected);
     g_autofree char *json = sweep_json(sweep, EXIT_VACUOUS);
     g_clear_pointer(&sweep->paths, g_strfreev);
@@ -48,7 +45,7 @@ static void provisional_show(struct sweep *sweep)
     provisional_erase(sweep);
     struct runner *runner = &sweep->resume->runner;
     runner->forecast.told_bound = runner->forecast.told_time = true; /* the progress bar below it has the time */
-    sweep->provisional = (struct provisional){report_print_provisional(report), runner->messages, now_us};
+    sweep->provisional = (struct provisional){report_print_provisional(report), runner->messages};
 }
 
 /* ---- the rounds ---- */

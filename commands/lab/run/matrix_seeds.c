@@ -1,15 +1,18 @@
-/* Decides which cells of a table need more seeds. A cell is open while they could reveal a loss, change its verdict or a ranking in its row, or move one of its numbers by a quarter. */
+/* Decides which cells of a table need more seeds. A cell is open while they could reveal a loss, change its verdict or
+ * a ranking in its row, or move one of its numbers by a quarter. */
 #include <math.h>
 
 #include "analysis/text/measure_traits.h"
 #include "commands/lab/run/matrix_cells.h"
 
-/* An outage often doubles in one seed of ten, because an election is split or a client tries the dead node first. So a few seeds pass for good only if they would pass a limit that is this many times as strict. */
+/* An outage often doubles in one seed of ten, because an election is split or a client tries the dead node first. So a
+ * few seeds pass for good only if they would pass a limit that is this many times as strict. */
 #define VERDICT_MARGIN 3
 
 /* ---- losses ---- */
 
-/* The broker's guarantee covers only confirmed messages, and only until a policy removes them or a worker has acknowledged them. */
+/* The broker's guarantee covers only confirmed messages, and only until a policy removes them or a worker has
+ * acknowledged them. */
 static bool settings_may_lose(const struct experiment *experiment)
 {
     const struct scenario *scenario = experiment->scenario;

@@ -36,6 +36,8 @@ static void settings_json(struct json *json, const struct scenario *scenario)
     json_bool(json, "dead_letters", scenario->has_dead_letters);
     json_bool(json, "routes_by_headers", scenario_has_headers(scenario));
     json_bool(json, "fans_out", fans_out);
+    if (scenario->has_fault_set)
+        json_bool(json, "fault_set", true);
     if (requeues)
         json_bool(json, "requeues", true);
     if (attempts_fail)

@@ -58,11 +58,11 @@ struct seed_journal *seed_journal_open(const char *directory, const char *identi
 /* With `complete`, the result is written, and the file is deleted unless it has later seeds than a resumed command
  * asked for. A file without records is always deleted. */
 void seed_journal_close(struct seed_journal *journal, gboolean complete);
-/* Moves the journal of a complete result to another file, which outlasts seed_journal_close(). */
-void seed_journal_retire(const struct seed_journal *journal);
-/* Before seed_journal_open(): a retired journal becomes the journal again if it is `wanted` and has this identity.
- * Otherwise it is deleted. */
-void seed_journal_revive(const char *directory, const char *identity, gboolean wanted);
+/* Deletes the retired journal of an earlier result. If the records are `wanted`, it retires them: they move to a file
+ * that outlasts seed_journal_close(). */
+void seed_journal_retire(const struct seed_journal *journal, gboolean wanted);
+/* Before seed_journal_open(): a retired journal of this identity becomes the journal again, unless there is one. */
+void seed_journal_revive(const char *directory, const char *identity);
 
 /* The text that an earlier command has added; free it with g_free(). NULL: there is none, or --resume was not given.
  * Any thread may call it. */
@@ -70,6 +70,8 @@ char *seed_journal_find(struct seed_journal *journal, guint64 seed, guint part);
 /* Records a finished run; the text may be empty. Any thread may call it. A failure prints one warning and does not stop
  * the command, which may still be able to write its result. */
 void seed_journal_add(struct seed_journal *journal, guint64 seed, guint part, const char *text);
+/* Notes that the result has this run, so that an adopted record is retired with the others. Any thread may call it. */
+void seed_journal_use(struct seed_journal *journal, guint64 seed, guint part);
 /* Whether an earlier command has added this run. */
 gboolean seed_journal_has(const struct seed_journal *journal, guint64 seed, guint part);
 
@@ -77,7 +79,8 @@ gboolean seed_journal_has(const struct seed_journal *journal, guint64 seed, guin
 struct seed_journal *seed_journal_load(const char *path, const char *identity, gboolean any_build, char **ret_problem);
 /* Takes over loaded journals. seed_journal_find() then returns their texts, also without --resume. */
 void seed_journal_adopt(struct seed_journal *journal, const GPtrArray *loaded);
-/* The same for the retired journals of this identity in the neighbouring directories, whose names differ by --runs. Returns their number. */
+/* The same for the retired journals of this identity in the neighbouring directories, whose names differ by --runs.
+ * Returns their number. */
 guint seed_journal_adopt_siblings(struct seed_journal *journal);
 
 #endif

@@ -65,8 +65,8 @@ static void *record_recall(const struct pool *pool, const struct task *task)
 {
     g_autofree char *text = pool->journal != NULL ? seed_journal_find(pool->journal, task->seed, task->part) : NULL;
     void *record = text != NULL ? pool->work->read(pool->work->context, task, text) : NULL;
-    if (record != NULL && pool->runner->keeps_records) /* it can come from a shard or from another result */
-        seed_journal_add(pool->journal, task->seed, task->part, text);
+    if (record != NULL)
+        seed_journal_use(pool->journal, task->seed, task->part);
     return record;
 }
 
@@ -247,8 +247,8 @@ int runner_open(struct runner *runner, const char *directory, const char *identi
 {
     int status = EXIT_IO;
     bool usable = result_directory_usable(directory);
-    if (usable)
-        seed_journal_revive(directory, identity, runner->keeps_records && output->resume);
+    if (usable && runner->keeps_records && output->resume)
+        seed_journal_revive(directory, identity);
     struct seed_journal *journal = usable ? seed_journal_open(directory, identity, output, &status) : NULL;
     if (journal != NULL)
         runner->journals = g_slist_prepend(runner->journals, journal);
@@ -277,8 +277,8 @@ void runner_close(struct runner *runner, bool complete)
     if (cli_interrupted() && !complete && runner->journals != NULL && runner->asked > 1 && !runner->progress.quiet)
         cli_say(stderr, "crashq: to continue, repeat the command with --resume\n");
     for (GSList *at = runner->journals; at != NULL; at = at->next) {
-        if (complete && runner->keeps_records)
-            seed_journal_retire(at->data);
+        if (complete)
+            seed_journal_retire(at->data, runner->keeps_records);
         seed_journal_close(at->data, complete);
     }
     for (GSList *at = runner->slurm_directories; complete && at != NULL; at = at->next)

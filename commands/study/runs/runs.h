@@ -115,7 +115,9 @@ GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 run
  * measures in `expect` are narrow enough in all scenarios, or --runs is reached. */
 GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct seed_options *options,
                                      struct runner *runner);
-/* For a command that gives its experiments different numbers of seeds, in rounds. Before each round, `choose` gets the experiments with their judged results so far. It raises entries of `wanted`, which are their present numbers, and returns the most runs that can follow this round. */
+/* For a command that gives its experiments different numbers of seeds, in rounds. Before each round, `choose` gets the
+ * experiments with their judged results so far. It raises entries of `wanted`, which are their present numbers, and
+ * returns the most runs that can follow this round. */
 struct seed_chooser {
     guint64 (*choose)(void *context, GPtrArray *experiments, guint64 *wanted);
     void *context;

@@ -86,7 +86,7 @@ static void a_resumed_command_finds_its_runs_in_any_order(G_GNUC_UNUSED void **s
     assert_int_equal(command_run(&second, 3, directory, true, EXIT_INTERRUPTED), 2);
     assert_true(second.attempted[0] == 14 && second.attempted[1] == 10 && second.attempted[2] == 6);
     assert_int_equal(command_run(&second, 3, directory, false, EXIT_HELD), 6);
-    assert_int_equal(command_run(&first, 2, directory, true, EXIT_HELD), 4); /* a complete result leaves no journal */
+    assert_int_equal(command_run(&first, 2, directory, true, EXIT_HELD), 0); /* a complete result keeps its runs */
     result_remove_tree(directory);
 }
 

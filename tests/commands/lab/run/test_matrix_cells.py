@@ -146,7 +146,7 @@ def test_the_page_states_the_window_of_a_row(crashq):
     compare(crashq, system(), "passive", "process-dies")
     result_edit(crashq, lambda result: [row.update(window={"from": 5, "until": 35}) for row in result["matrix"]["fault_sets"]])
     page = crashq("report", "r", "--as=html").stdout
-    assert "Each row is measured for 30 s." in page and page.count("Measured from 5 s to 35 s.") == 2
+    assert "Rows are measured for 30 s." in page and page.count("Measured from 5 s to 35 s.") == 2
 
 
 def zones(crashq):

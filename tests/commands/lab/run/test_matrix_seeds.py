@@ -61,6 +61,18 @@ def test_a_killed_leader_stays_down_until_it_is_replaced(crashq, profile):
     assert crashq.result()["failover"][0]["elected"] < down_s
 
 
+def test_a_duration_on_the_command_line_lengthens_all_rows(crashq):
+    rows = table(crashq, system(rate="2/s"), "quorum", "process-dies,machine-dies", "--runs=2", "--set=duration=5m")[1]
+    assert [length(row) for row in rows.values()] == [300] * 3
+
+
+def test_a_cell_that_runs_alone_shows_its_availability(crashq):
+    rows = table(crashq, system(measures={"deadline": "1s"}), "quorum", "machine-dies", "--runs=2", "--out=out/latest")[1]
+    text = crashq("run", "out/latest/scenario.yaml", "--only=quorum", "--set=faults=machine-dies", "--runs=2", "--out=alone").stdout
+    shown = re.findall(r"([\d.]+)(?: ± [\d.]+)? %", re.search(r"^  availability .*", text, re.M)[0])
+    assert min(map(float, shown)) == pytest.approx(100 * rows["machine-dies"]["cells"][0]["availability"]["estimate"]["value"], abs=1)
+
+
 def test_needs_detector_is_true_or_false(crashq):
     scenario = system(**{"fault-sets": {"own": {"needs-detector": "maybe", "faults": [{"at": "1s", "kill": "n1"}]}}})
     assert "'needs-detector' is true or false" in crashq(*command(crashq, scenario, "quorum", "own"), status=2).stderr
@@ -164,6 +176,12 @@ def test_a_terminal_shows_a_provisional_table_and_replaces_it(crashq, rows):
     assert all(text.count("\n") == int(erased) < rows for text, erased in drawn)
     shown = crashq.result()
     assert "PROVISIONAL" not in crashq(*words).stdout and crashq.result() == shown
+
+
+def test_a_resumed_table_shows_more_than_its_first_seed(crashq):
+    words = command(crashq, system(), "passive-async,active", "machine-dies")
+    crashq(*words, "--runs=7")
+    assert "PROVISIONAL after 7 runs" in on_terminal(crashq, (*words, "--runs=8", "--resume"))[1]
 
 
 def test_ctrl_c_keeps_the_provisional_table(crashq):

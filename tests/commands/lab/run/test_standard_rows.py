@@ -281,6 +281,7 @@ def test_each_cell_equals_the_same_scenario_run_alone(crashq, seed):
     for point in crashq.result("r")["points"]:
         variant, name = point["variant"], point["values"]["faults"]
         own = dict(sets[name])
+        own.pop("needs-detector", None)
         own["faults"] = own.pop("prepare", []) + own.get("faults", [])
         crashq("run", crashq.write("alone.yaml", stored | own), "--only", variant, "--runs=2", "--out=alone", "--force", status=ANY_VERDICT)
         cell = [row for row in cells if (row["variant"], row["faults"]) == (variant, name)]
