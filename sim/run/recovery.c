@@ -49,12 +49,12 @@ static void message_attempted(struct simulator *sim, const struct message *messa
 static void due_paid(struct simulator *sim, const struct message *message)
 {
     struct recovery *recovery = sim->recovery;
-    const struct producer_mark *mark = &recovery->marks[message->producer];
-    if (message->sequence <= mark->before[1]) {
+    bool is_invented = message->producer >= sim->shape->actor_count; /* by a faulty program of --model */
+    if (is_invented || message->sequence <= recovery->marks[message->producer].before[1]) {
         recovery->is_disturbed = true;
         return;
     }
-    struct cohort *cohort = &recovery->cohorts[message->sequence <= mark->before[0]];
+    struct cohort *cohort = &recovery->cohorts[message->sequence <= recovery->marks[message->producer].before[0]];
     cohort->paid++;
     cohort->waited_ns += (double)sim->now_ns;
 }
