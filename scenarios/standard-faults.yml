@@ -3,7 +3,7 @@
 #   crashq example standard-faults >faults.yml
 #   crashq compare FILE --faults faults.yml
 #
-# crashq fills in these placeholders, in the same way for all designs:
+# crashq fills in these placeholders. All designs get the same times, but their own nodes and clients:
 #
 #   T            a unit of time that outlasts the scenario's slowest failover. With `needs-detector: false`, it is 10 s
 #                if that is shorter, and enough for the jobs and for a failover after a kill. Times count from shortly before the peak load

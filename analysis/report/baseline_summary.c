@@ -15,11 +15,14 @@ static const struct finding_kind {
 } kinds[] = {
     {"guarantee", "Guarantee gone", "lost guarantee", false},
     {"expectation", "Weaker expectation", "weaker expectation", false},
+    {"test", "Weaker test", "weaker test", false},
     {"loss", "New loss", "new loss", true},
     {"failed", "Now fails", "newly failed cell", true},
     {"worse", "Worse", "worse cell", true},
     {"unsure", "No longer tested", "untested cell", true},
     {"known", "Still fails", NULL, true},
+    {"shared", "Fails", NULL, true},
+    {"placement", "Placement", NULL, false},
     {"better", "Better", NULL, true},
     {"slower", "Slower", NULL, true},
     {"faster", "Faster", NULL, true},
@@ -128,6 +131,10 @@ void baseline_summary_add(const struct subject *subject, const struct fault_matr
     for (const struct finding_kind *kind = kinds; kind < kinds + G_N_ELEMENTS(kinds); kind++) {
         g_autoptr(GPtrArray) findings = findings_of(gate, kind);
         findings_say(report, kind, findings);
+        if (g_str_equal(kind->name, "shared") && findings->len > 0)
+            report_add(report, BLOCK_ANSWER,
+                       "This change may be the cause: the baseline fails there too, but it ran with %s.",
+                       field_text(gate, "ran_with"));
         if (kind->noun == NULL || findings->len == 0)
             continue;
         const char *ending =
@@ -145,8 +152,22 @@ void baseline_summary_add(const struct subject *subject, const struct fault_matr
                    "Neither version has a fault. To compare them under failures, add --faults standard.");
     case_add(report, gate, "guarantees", "guarantee", NULL);
     case_add(report, gate, "expectations", "expectation", NULL);
+    case_add(report, gate, "fault sets", "test", NULL);
     for (guint set = 0; set < matrix->sets; set++)
         case_add(report, gate, matrix_set_name(matrix, set), NULL, field_text(matrix_set(matrix, set), "name"));
+}
+
+guint baseline_worst_row(const struct fault_matrix *matrix)
+{
+    struct json_object *gate = field(matrix->result, "baseline");
+    for (const struct finding_kind *kind = kinds; kind < kinds + G_N_ELEMENTS(kinds); kind++) {
+        g_autoptr(GPtrArray) findings = findings_of(gate, kind);
+        for (guint set = 0; set < matrix->sets && kind->of_row && findings->len > 0; set++)
+            if (field_is(findings->pdata[0], "subject", field_text(matrix_set(matrix, set), "name")) &&
+                (kind->noun != NULL || matrix_outcome(matrix, set, matrix->variants - 1) == OUTCOME_FAILED))
+                return set;
+    }
+    return matrix->sets;
 }
 
 void baseline_repeat_complete(const struct subject *subject)

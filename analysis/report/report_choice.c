@@ -2,6 +2,7 @@
 #include "analysis/report/report_choice.h"
 
 #include "analysis/report/report.h"
+#include "analysis/report/report_matrix.h"
 #include "analysis/result/matrix.h"
 #include "sim/scenario/fault_sets.h"
 
@@ -86,13 +87,34 @@ static void best_say(struct report *report, struct json_object *choice, struct j
         report_add(report, BLOCK_ANSWER, "It comes nearest to a limit with %s.", worst);
 }
 
+/* An undecided candidate may be the better choice. With a goal, that does not depend on its cost. */
+static void undecided_say(struct report *report, struct json_object *choice)
+{
+    bool has_goal = field(choice, "measure") != NULL;
+    struct json_object *candidate, *first = NULL;
+    guint count = 0;
+    for (guint i = 0; (candidate = field_item(choice, "candidates", i)) != NULL; i++)
+        if (field(candidate, "verdict") != NULL && result_outcome(candidate) == OUTCOME_UNTESTED &&
+            (has_goal || field_is(candidate, "cheaper", "true")) && count++ == 0)
+            first = candidate;
+    if (first == NULL)
+        return;
+    g_autofree char *values = values_words(first);
+    report_add(report, BLOCK_ANSWER, "But %u %s candidate%s could not be fully tested%s %s (%s).", count,
+               has_goal ? "other" : "cheaper", plural_ending(count), count > 1 ? ", such as" : ":", values,
+               field_text(first, "reason"));
+}
+
 void choice_add(const struct subject *subject)
 {
     struct json_object *choice = field(subject->result, "choice"), *candidate, *best = NULL;
+    g_autoptr(GPtrArray) failed = g_ptr_array_new();
     bool has_aim = field(choice, "measure") != NULL;
     for (guint i = 0; (candidate = field_item(choice, "candidates", i)) != NULL; i++) {
         has_aim |= field_is(candidate, "expects", "true");
         best = field_is(candidate, "name", field_text(choice, "best")) ? candidate : best;
+        if (field(candidate, "verdict") != NULL && result_outcome(candidate) == OUTCOME_FAILED)
+            g_ptr_array_add(failed, (char *)field_text(candidate, "name"));
     }
     if (!has_aim)
         report_add(subject->report, BLOCK_ANSWER,
@@ -101,6 +123,9 @@ void choice_add(const struct subject *subject)
         best_say(subject->report, choice, best);
     else
         report_add(subject->report, BLOCK_ANSWER, "No candidate passes under all failures.");
+    if (has_aim && best != NULL)
+        undecided_say(subject->report, choice);
+    lengthening_say(subject, failed);
     table_add(subject->report, choice);
 }
 

@@ -193,6 +193,15 @@ static double cell_rank(const struct fault_matrix *matrix, guint set, guint vari
     return lost > 0 ? 1 + lost : fmax(1 - matrix_estimate(matrix, set, variant, MATRIX_AVAILABILITY).centre, 0);
 }
 
+static void gate_cell_add(const struct subject *subject, const struct fault_matrix *matrix)
+{
+    guint set = baseline_worst_row(matrix), current = matrix->variants - 1;
+    if (set == matrix->sets || matrix_point(matrix, set, current) == NULL)
+        return;
+    g_autofree char *command = matrix_cell_command(subject, matrix, set, current);
+    command_line_add(subject->report, "explain", command);
+}
+
 static void worst_cell_add(const struct subject *subject, const struct fault_matrix *matrix)
 {
     g_autofree char *command = NULL;
@@ -296,6 +305,38 @@ void generated_notes_add(const struct subject *subject)
                         field_text(generated, "time_unit"), field_text(generated, "leader"));
 }
 
+void lengthening_say(const struct subject *subject, const GPtrArray *failed)
+{
+    enum { NAMES_MAX = 3 };
+    struct json_object *generated = field(subject->result, "generated");
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < failed->len; i++) {
+        struct json_object *unit = field_member(field(generated, "time_unit_alone"), failed->pdata[i]);
+        if (unit != NULL)
+            g_ptr_array_add(names, g_strdup_printf("%s (%s)", (char *)failed->pdata[i], field_text(unit, "")));
+    }
+    if (names->len == 0)
+        return;
+    g_autofree char *list = names_words(names, NAMES_MAX);
+    report_add(subject->report, BLOCK_ANSWER,
+               "The failures were lengthened to %s for %s. Tested alone, %s would meet shorter ones, and might pass.",
+               field_text(generated, "time_unit"), field_text(generated, "time_unit_for"), list);
+}
+
+/* The names of the variants that fail under some fault. Free only the list. */
+static GPtrArray *failed_variants(const struct fault_matrix *matrix)
+{
+    GPtrArray *names = g_ptr_array_new();
+    for (guint variant = 0; variant < matrix->variants; variant++) {
+        bool fails = false;
+        for (guint set = 0; set < matrix->sets; set++)
+            fails |= set != matrix->calm && matrix_outcome(matrix, set, variant) == OUTCOME_FAILED;
+        if (fails)
+            g_ptr_array_add(names, (char *)matrix_variant(matrix, variant));
+    }
+    return names;
+}
+
 void report_of_matrix(struct subject *subject)
 {
     const struct fault_matrix matrix = fault_matrix_read(subject->result);
@@ -309,6 +350,9 @@ void report_of_matrix(struct subject *subject)
         choice_add(subject);
     else if (!is_gate)
         matrix_summary_add(subject->report, &matrix);
+    g_autoptr(GPtrArray) failed = failed_variants(&matrix);
+    if (field(subject->result, "choice") == NULL)
+        lengthening_say(subject, failed);
     subject->report->concluded = true; /* unlike report_conclude(), it keeps the sentence of every variant */
     grid_add(subject, &matrix);
     for (guint i = 0; i < 2 && field(subject->result, "choice") != NULL; i++) /* the candidates' table sums it up */
@@ -321,6 +365,6 @@ void report_of_matrix(struct subject *subject)
     g_autofree char *only = g_strjoinv(",", (char **)variants->pdata);
     repeat_add(subject, command_begin(subject, "compare", only));
     baseline_repeat_complete(subject);
-    worst_cell_add(subject, &matrix);
+    (is_gate ? gate_cell_add : worst_cell_add)(subject, &matrix);
     failover_cell_add(subject, &matrix);
 }

@@ -14,6 +14,12 @@ struct tree_node;
 /* Call it after load_rules() and load_broker(). */
 void load_consumer_types(struct loading *loading, const struct tree_node *root);
 
+/* Whether the queue gives up a message before its job is done, so that the job dies with its worker. */
+static inline bool consumer_acks_early(const struct scenario_consumer *consumer)
+{
+    return consumer->auto_ack || consumer->acks_first;
+}
+
 /* UINT64_MAX: some worker has no limit. */
 static inline uint64_t queue_prefetch_sum(const struct scenario *scenario, uint32_t queue)
 {

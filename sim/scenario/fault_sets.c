@@ -59,10 +59,12 @@ static void unknown_set_report(struct loading *loading, const struct tree_node *
 
 /* ---- one set ---- */
 
-/* The preparation comes first. A value that is no list stays as it is, for the loader to report. */
-static struct tree_node *set_faults(const struct tree_node *set)
+/* The preparation comes first. A value that is no list stays as it is, for the loader to report. `own` has the lists
+ * in which the variant's targets differ from those of the set, or is NULL. */
+static struct tree_node *set_faults(const struct tree_node *set, const struct tree_node *own)
 {
-    const struct tree_node *faults = tree_get(set, "faults"), *preparation = tree_get(set, "prepare");
+    const struct tree_node *faults = tree_get(tree_get(own, "faults") ? own : set, "faults"),
+                           *preparation = tree_get(tree_get(own, "prepare") ? own : set, "prepare");
     if (!preparation || faults->kind != TREE_LIST)
         return tree_copy(faults);
     struct tree_node *all = tree_copy(preparation);
@@ -93,7 +95,8 @@ struct tree_node *fault_set_apply(struct loading *loading, const struct tree_nod
     struct tree_node *plain = overlay_laid(root, overlay);
     tree_free(overlay);
     if (tree_get(set, "faults"))
-        tree_put(plain, "faults", set_faults(set));
+        tree_put(plain, "faults",
+                 set_faults(set, tree_get(tree_get(tree_get(root, "generated"), "own-targets"), name->text)));
     else if (selects)
         tree_remove(plain, "faults");
     tree_remove(plain, "fault-sets");

@@ -12,6 +12,7 @@
 #include "sim/scenario/stored_tree.h"
 #include "sim/scenario/text_file.h"
 #include "sim/scenario/value.h"
+#include "sim/scenario/yaml_tree.h"
 #include "sim/scenario/zones.h"
 
 #define TIME_PATTERN "\\b(\\d{1,4}(\\.\\d+)?)[Tt]\\b"
@@ -21,6 +22,7 @@
 struct fit {
     GPtrArray *variants;       /* struct scenario, without faults */
     struct tree_node *example; /* the tree of the variant that gives the targets */
+    const struct scenario *example_scenario;
     struct fault_timing timing;
     struct tree_node *targets; /* maps each placeholder to a list */
     bool keeps_duration;       /* --set gives the `duration`, so no window ends earlier */
@@ -152,12 +154,24 @@ static const struct scenario_queue *target_queue(const struct fit *fit, const st
     return &scenario->queues[offered_busiest_queue(scenario, fault_timing_faults(fit->timing))];
 }
 
-static struct tree_node *targets_of(const struct fit *fit, const struct scenario *scenario,
-                                    const struct scenario_queue *queue)
+/* The faults hit the same queue in all variants that have it. */
+static const struct scenario_queue *variant_queue(const struct fit *fit, const struct scenario *scenario)
 {
-    struct tree_node *targets = tree_collection(TREE_MAP, (struct place){0});
+    const char *name = target_queue(fit, fit->example_scenario)->name;
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        if (g_str_equal(scenario->queues[i].name, name))
+            return &scenario->queues[i];
+    return target_queue(fit, scenario);
+}
+
+/* A variant without replicas meets the failures of the example's nodes, if it has as many. */
+static void node_targets_add(struct tree_node *targets, const struct fit *fit, const struct scenario *scenario)
+{
+    if (variant_queue(fit, scenario)->replication == REPLICATION_NONE &&
+        scenario->node_count >= fit->example_scenario->node_count)
+        scenario = fit->example_scenario;
+    const struct scenario_queue *queue = variant_queue(fit, scenario);
     node_set others = queue->replicas & ~node_bit(queue->first);
-    target_add(targets, "$leader", "leader of ", queue->name);
     target_add(targets, "$replicas", "", scenario->nodes[queue->first].name);
     for (node_set left = others; left != 0; left &= left - 1)
         target_add(targets, "$replicas", "", scenario->nodes[nodes_first(left)].name);
@@ -167,6 +181,13 @@ static struct tree_node *targets_of(const struct fit *fit, const struct scenario
         target_add(targets, "$follower", "random followers of ", queue->name);
     const struct zones *zones = scenario->zones; /* without any, the loader says how to add them */
     target_add(targets, "$zone", "zone ", zones != NULL ? zones->names[zones->of_node[queue->first]] : "a");
+}
+
+static struct tree_node *targets_of(const struct fit *fit, const struct scenario *scenario)
+{
+    struct tree_node *targets = tree_collection(TREE_MAP, (struct place){0});
+    target_add(targets, "$leader", "leader of ", variant_queue(fit, scenario)->name);
+    node_targets_add(targets, fit, scenario);
     tree_put(targets, "$consumers", tree_collection(TREE_LIST, targets->at));
     tree_put(targets, "$stallable", tree_collection(TREE_LIST, targets->at));
     for (uint32_t i = 0; i < scenario->producer_count; i++)
@@ -213,7 +234,7 @@ static GPtrArray *variant_trees(const struct loading *loading, const struct tree
     return trees;
 }
 
-/* The targets come from the last variant that replicates their queue. `*ret_short` is for the sets that need no
+/* The example is the last variant that replicates its busiest queue. `*ret_short` is for the sets that need no
  * detector, and owns only its targets. False: a variant is invalid. */
 static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loading *loading,
                      const struct tree_node *root, const char *const *sets)
@@ -233,11 +254,11 @@ static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loadin
     while (example > 0 && target_queue(fit, fit->variants->pdata[example])->replication == REPLICATION_NONE)
         example--;
     fit->example = tree_copy(trees->pdata[example]);
-    const struct scenario *scenario = fit->variants->pdata[example];
-    fit->targets = targets_of(fit, scenario, target_queue(fit, scenario));
+    fit->example_scenario = fit->variants->pdata[example];
+    fit->targets = targets_of(fit, fit->example_scenario);
     *ret_short = *fit;
     ret_short->timing = fault_timing_fit(fit->variants, false);
-    ret_short->targets = targets_of(ret_short, scenario, target_queue(fit, scenario));
+    ret_short->targets = targets_of(ret_short, fit->example_scenario);
     return true;
 }
 
@@ -463,10 +484,63 @@ static void rows_fit(struct loading *loading, const struct fit *fit, const struc
     window_write(tree_open(sets, FAULT_SET_NONE), standard_window(short_fit));
 }
 
+/* A variant whose targets differ from the example's gets its own lists of faults (fault_set_apply()). */
+static void variant_set_fit(struct fit fit, const struct scenario *scenario, struct tree_node *variant,
+                            const char *name, const struct tree_node *set)
+{
+    struct fit own = fit;
+    own.targets = targets_of(&fit, scenario);
+    for (const char *const *key = (const char *const[]){"prepare", "faults", NULL}; *key; key++) {
+        if (!tree_get(set, *key) || tree_get(variant, "fault-sets"))
+            continue;
+        struct tree_node *shared = node_fill(fit, tree_get(set, *key)), *faults = node_fill(own, tree_get(set, *key));
+        g_autofree char *shared_text = tree_inline(shared), *text = tree_inline(faults);
+        if (!g_str_equal(shared_text, text))
+            tree_put(tree_open(tree_open(tree_open(variant, "generated"), "own-targets"), name), *key,
+                     tree_copy(faults));
+        tree_free(shared);
+        tree_free(faults);
+    }
+    tree_free(own.targets);
+}
+
+/* Lists the variants that would get a shorter T alone, because their verdicts then depend on their rivals. */
+static void lengthening_note(const struct fit *fit, bool needs_detector, struct tree_node *root)
+{
+    const struct tree_node *variants = tree_get(root, "variants");
+    struct tree_node *note = tree_collection(TREE_MAP, root->at);
+    for (guint i = 0; i < tree_count(variants); i++) {
+        g_autoptr(GPtrArray) alone = g_ptr_array_new();
+        g_ptr_array_add(alone, fit->variants->pdata[i]);
+        int64_t unit_ns = fault_timing_fit(alone, needs_detector).unit_ns;
+        g_autofree char *unit = duration_text(unit_ns);
+        if (unit_ns < fit->timing.unit_ns)
+            tree_put(tree_open(note, "alone"), tree_name_at(variants, i), tree_text(unit, root->at));
+        else if (!tree_get(note, "for"))
+            tree_put(note, "for", tree_text(tree_name_at(variants, i), root->at));
+    }
+    if (tree_get(note, "alone"))
+        tree_put(tree_open(root, "generated"), "lengthened", tree_copy(note));
+    tree_free(note);
+}
+
+/* The gate compares these, because the filled sets also change with the settings. */
+static void templates_note(struct tree_node *root)
+{
+    const struct tree_node *sets = tree_get(root, "fault-sets");
+    for (guint i = 0; i < tree_count(sets); i++) {
+        g_autofree char *text = tree_inline(tree_value_at(sets, i));
+        if (set_is_template(tree_value_at(sets, i)) || set_needs_catch_up(tree_value_at(sets, i)))
+            tree_put(tree_open(tree_open(root, "generated"), "templates"), tree_name_at(sets, i),
+                     tree_text(text, root->at));
+    }
+}
+
 static void sets_fit(struct loading *loading, const struct fit *long_fit, const struct fit *short_fit,
                      struct tree_node *root)
 {
-    struct tree_node *sets = tree_get(root, "fault-sets");
+    struct tree_node *sets = tree_get(root, "fault-sets"), *variants = tree_get(root, "variants");
+    const struct fit *longest = NULL; /* of the sets with times in T */
     for (guint i = 0; i < tree_count(sets); i++) {
         g_autofree char *name = g_strdup(tree_name_at(sets, i));
         const struct tree_node *set = tree_value_at(sets, i);
@@ -477,8 +551,14 @@ static void sets_fit(struct loading *loading, const struct fit *long_fit, const 
             tree_put(tree_open(generated, "fault-sets"), name, tree_text(unit, root->at));
             tree_put(generated, "leader", text_fill(fit, "$leader"));
         }
+        for (guint at = 0; at < tree_count(variants) && set_uses(set, TARGET_PATTERN); at++)
+            variant_set_fit(*fit, fit->variants->pdata[at], tree_value_at(variants, at), name, set);
+        if (set_uses(set, TIME_PATTERN) && longest != long_fit)
+            longest = fit;
         tree_put(sets, name, set_fit(loading, fit, set));
     }
+    if (longest)
+        lengthening_note(longest, longest == long_fit, root);
 }
 
 bool fault_templates_fit(struct loading *loading, struct tree_node *root, struct tree_node *rows,
@@ -492,6 +572,8 @@ bool fault_templates_fit(struct loading *loading, struct tree_node *root, struct
         return true;
     struct fit fit = {0}, short_fit = {0};
     bool valid = fit_find(&fit, &short_fit, loading, root, sets);
+    if (valid && !rows)
+        templates_note(root);
     if (valid) {
         rows_fit(loading, &fit, &short_fit, root, rows);
         sets_fit(loading, &fit, &short_fit, root);

@@ -2,6 +2,7 @@
 #include "sim/scenario/load_jobs.h"
 
 #include "models/base/units.h"
+#include "sim/scenario/consumer_type.h"
 #include "sim/scenario/job_settings.h"
 
 #define NO_DEPENDENCY "none"
@@ -99,7 +100,7 @@ static const char *queue_wait_obstacle(const struct scenario_queue *queue, const
         return "a log cannot take a message back";
     if (queue->replication == REPLICATION_ACTIVE)
         return "each replica of an active queue would retry the job";
-    if (consumer->auto_ack || consumer->acks_first)
+    if (consumer_acks_early(consumer))
         return "the message is acknowledged before the work, so the queue no longer has it";
     return NULL;
 }

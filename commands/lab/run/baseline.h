@@ -20,7 +20,8 @@ struct gate {
     char *file;                        /* relative names in both trees start from its directory */
     struct tree_node *trees[VERSIONS]; /* as written, with their fault sets */
     GArray *changes;                   /* struct setting_change */
-    GArray *findings;                  /* struct gate_finding */
+    const char *alteration; /* how the baseline runs other than as written, such as "the accepted changes"; or NULL */
+    GArray *findings;       /* struct gate_finding */
 };
 
 struct setting_change {
@@ -48,10 +49,19 @@ struct scenario *gate_scenario(const struct gate *gate, enum version_id version,
 /* Lists the changes. The baseline's tree takes over new names, and the changes that --accept names. */
 void changes_find(struct gate *gate);
 
-/* ---- baseline_guarantees.c, baseline_expectations.c, baseline_cells.c: these add findings ---- */
+/* ---- baseline_placement.c ---- */
+
+/* Gives the current tree the baseline's leaders and connections, as far as its settings leave them open. */
+void placement_share(struct gate *gate);
+/* Removes the `connect` keys that an earlier gate has added, which its `source` lists under this key of `generated`. */
+#define GENERATED_PLACED "placed"
+void placement_forget(struct tree_node *tree, const struct tree_node *source);
+
+/* ---- baseline_guarantees.c, baseline_expectations.c, baseline_faults.c, baseline_cells.c: these add findings ---- */
 
 void guarantees_compare(struct gate *gate);
 void expectations_compare(struct gate *gate);
+void fault_sets_compare(struct gate *gate);
 void cells_compare(struct gate *gate, struct json_object *result);
 
 /* ---- baseline_json.c ---- */

@@ -5,6 +5,7 @@
 #include "analysis/report/report.h"
 #include "analysis/result/matrix.h"
 #include "commands/lab/run/baseline.h"
+#include "commands/study/experiment/candidates.h"
 
 #define COST_RATIO_LEAST 1.1
 
@@ -28,11 +29,33 @@ static bool is_worse(const struct fault_matrix *matrix, guint set, enum version_
     return field_count(matrix_value(matrix, set, version, id), "worse_than") > 0;
 }
 
+/* The factor by which the number of workers has grown; at least 1. */
+static double workers_growth(const struct gate *gate)
+{
+    double workers[VERSIONS];
+    for (enum version_id version = 0; version < VERSIONS; version++) {
+        struct scenario *scenario = gate_scenario(gate, version, tree_collection(TREE_LIST, (struct place){0}));
+        workers[version] = scenario != NULL ? workers_count(scenario) : 0;
+        g_clear_pointer(&scenario, scenario_free);
+    }
+    return workers[BASELINE] > 0 ? fmax(workers[CURRENT] / workers[BASELINE], 1) : 1;
+}
+
+/* A failure repeats the jobs that the workers hold, so more workers are allowed as many more duplicates. */
+static bool growth_explains_duplicates(const struct fault_matrix *matrix, guint set, double growth)
+{
+    double allowed = growth * matrix_estimate(matrix, set, BASELINE, MATRIX_DUPLICATED).centre;
+    double now = matrix_estimate(matrix, set, CURRENT, MATRIX_DUPLICATED).centre;
+    return growth > 1 && (now <= MATRIX_MATERIAL * allowed || now < allowed + matrix_rows[MATRIX_DUPLICATED].minor);
+}
+
 /* The impacts in which this version is clearly worse than the other. NULL: there are none. */
-static char *impacts_words(const struct fault_matrix *matrix, guint set, enum version_id version)
+static char *impacts_words(const struct fault_matrix *matrix, guint set, enum version_id version, double growth)
 {
     g_autoptr(GPtrArray) changes = g_ptr_array_new_with_free_func(g_free);
     for (size_t i = 0; i < G_N_ELEMENTS(impacts); i++) {
+        if (impacts[i] == MATRIX_DUPLICATED && growth_explains_duplicates(matrix, set, growth))
+            continue;
         bool is_stop = impacts[i] == MATRIX_STOP || impacts[i] == MATRIX_DELIVERY_STOP;
         bool repeats_availability = is_stop && is_worse(matrix, set, version, MATRIX_AVAILABILITY);
         if (is_worse(matrix, set, version, impacts[i]) && !(repeats_availability && impacts[i] != MATRIX_STOP))
@@ -82,15 +105,16 @@ static void verdicts_compare(struct gate *gate, const struct fault_matrix *matri
     if (fails_anew(matrix, set))
         finding_add(gate, "failed", OUTCOME_FAILED, name, verdict_reason(matrix_point(matrix, set, CURRENT)));
     else if (matrix_outcome(matrix, set, CURRENT) == OUTCOME_FAILED)
-        finding_add(gate, "known", OUTCOME_HELD, name, verdict_reason(matrix_point(matrix, set, CURRENT)));
+        finding_add(gate, gate->alteration != NULL ? "shared" : "known", OUTCOME_HELD, name,
+                    verdict_reason(matrix_point(matrix, set, CURRENT)));
     else if (now != NULL && before == NULL)
         finding_add(gate, "unsure", OUTCOME_UNTESTED, name, g_steal_pointer(&now));
 }
 
-static void row_compare(struct gate *gate, const struct fault_matrix *matrix, guint set)
+static void row_compare(struct gate *gate, const struct fault_matrix *matrix, guint set, double growth)
 {
     const char *name = field_text(matrix_set(matrix, set), "name");
-    char *worse = impacts_words(matrix, set, CURRENT), *better = impacts_words(matrix, set, BASELINE);
+    char *worse = impacts_words(matrix, set, CURRENT, growth), *better = impacts_words(matrix, set, BASELINE, 1);
     if (runs_with_loss(matrix, set, CURRENT) > 0 && runs_with_loss(matrix, set, BASELINE) == 0)
         finding_add(gate, "loss", OUTCOME_FAILED, name,
                     g_strdup_printf("messages were lost in %.0f of %s runs, and none before",
@@ -116,8 +140,11 @@ static void latency_compare(struct gate *gate, const struct fault_matrix *matrix
 void cells_compare(struct gate *gate, struct json_object *result)
 {
     const struct fault_matrix matrix = fault_matrix_read(result);
+    if (gate->alteration == NULL && field(result, "generated.time_unit_alone." VARIANT_BASELINE) != NULL)
+        gate->alteration = "longer failures than it would meet alone";
+    double growth = workers_growth(gate);
     for (guint set = 0; set < matrix.sets; set++)
-        row_compare(gate, &matrix, set);
+        row_compare(gate, &matrix, set, growth);
     latency_compare(gate, &matrix, MATRIX_CONFIRM);
     latency_compare(gate, &matrix, MATRIX_END_TO_END);
 }

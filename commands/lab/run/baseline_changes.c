@@ -5,6 +5,7 @@
 #include "commands/lab/run/baseline.h"
 #include "commands/lab/run/setting_differences.h"
 #include "sim/scenario/fault_sets.h"
+#include "sim/scenario/spellings.h"
 #include "sim/scenario/yaml_tree.h"
 
 static const char *const no_settings[] = {"name", "description", "seed", "figures", "check", "generated", NULL};
@@ -80,10 +81,23 @@ static struct config version_config(const struct gate *gate, enum version_id ver
     return config;
 }
 
-/* A key also covers the keys below it. */
-static bool key_covers(const char *key, const char *path)
+static bool path_is_within(const char *key, const char *path)
 {
     return g_str_has_prefix(path, key) && (path[strlen(key)] == '\0' || path[strlen(key)] == '.');
+}
+
+/* A key also covers the keys below it, and those that one of its values implies, as `passive-async` does. */
+static bool key_covers(const char *key, const char *path)
+{
+    const char *dot = strrchr(key, '.');
+    bool covers = path_is_within(key, path);
+    for (const struct value_spelling *row = value_spellings; dot != NULL && row->key != NULL; row++)
+        for (size_t i = 0; i < G_N_ELEMENTS(row->implies) && g_str_equal(row->key, dot + 1); i++) {
+            const char *implied = row->implies[i].key;
+            g_autofree char *sibling = implied ? g_strdup_printf("%.*s.%s", (int)(dot - key), key, implied) : NULL;
+            covers |= sibling != NULL && path_is_within(sibling, path);
+        }
+    return covers;
 }
 
 static void change_add(struct gate *gate, const struct difference *difference, char **accepted)
@@ -93,6 +107,8 @@ static void change_add(struct gate *gate, const struct difference *difference, c
     for (char **key = accepted; *key != NULL; key++)
         change.accepted |= key_covers(*key, change.key);
     g_array_append_val(gate->changes, change);
+    if (change.accepted)
+        gate->alteration = "the accepted changes";
     const struct tree_node *value = tree_get(difference->better.written, difference->key);
     if (change.accepted && value != NULL)
         tree_put(difference->worse.written, difference->key, tree_copy(value));

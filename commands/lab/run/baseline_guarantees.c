@@ -2,6 +2,7 @@
  * of faults that can happen, so the oracle is asked once for each kind. Nothing runs, and so the answer also covers
  * failures that the table lacks, or that its seeds have survived by luck. */
 #include "commands/lab/run/baseline.h"
+#include "sim/scenario/consumer_type.h"
 #include "sim/scenario/stored_tree.h"
 
 /* The other properties say that the broker implements a policy, and so they come and go with harmless settings. */
@@ -64,6 +65,29 @@ static void guarantee_compare(struct gate *gate, struct probe (*probes)[VERSIONS
                                 list != NULL ? " after " : ", even without a failure", list != NULL ? list : ""));
 }
 
+/* The broker's guarantees end with the acknowledgement, so the oracle knows nothing of the work after it. */
+static const char *early_acknowledger(const struct scenario *scenario, const char *queue)
+{
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        if (consumer_acks_early(&scenario->consumers[i]) &&
+            g_str_equal(scenario->queues[scenario->consumers[i].queue].name, queue))
+            return scenario->consumers[i].name;
+    return NULL;
+}
+
+static void work_compare(struct gate *gate, const struct probe *calm, const char *queue)
+{
+    if (calm[BASELINE].scenario == NULL || calm[CURRENT].scenario == NULL)
+        return;
+    const char *consumer = early_acknowledger(calm[CURRENT].scenario, queue);
+    if (consumer != NULL && early_acknowledger(calm[BASELINE].scenario, queue) == NULL)
+        finding_add(
+            gate, "guarantee", OUTCOME_FAILED, "at-least-once",
+            g_strdup_printf(
+                "queue %s no longer keeps the job of a worker that dies, because %s acknowledges before the work",
+                queue, consumer));
+}
+
 void guarantees_compare(struct gate *gate)
 {
     struct probe probes[FAILURES][VERSIONS];
@@ -74,6 +98,8 @@ void guarantees_compare(struct gate *gate)
     for (size_t guarantee = 0; guarantee < G_N_ELEMENTS(guarantees); guarantee++)
         for (guint queue = 0; queue < tree_count(queues); queue++)
             guarantee_compare(gate, probes, tree_name_at(queues, queue), guarantee);
+    for (guint queue = 0; queue < tree_count(queues); queue++)
+        work_compare(gate, probes[0], tree_name_at(queues, queue));
     for (size_t i = 0; i < FAILURES; i++)
         for (enum version_id version = 0; version < VERSIONS; version++) {
             g_clear_pointer(&probes[i][version].shape, shape_free);

@@ -68,6 +68,7 @@ char *gate_json(const struct sweep *sweep, int *status)
     json_open(&json, "baseline", '{');
     json_string(&json, "file", gate->baseline);
     json_string(&json, "accept", gate->accept);
+    json_string(&json, "ran_with", gate->alteration);
     changes_json(&json, gate);
     findings_json(&json, gate);
     json_close(&json, '}');

@@ -55,7 +55,11 @@ static int version_read(struct gate *gate, enum version_id version, const char *
         return EXIT_USAGE;
     }
     struct tree_node *tree = gate->trees[version] = scenario_written_tree(base->source, chosen);
+    placement_forget(tree, base->source);
     fault_sets_join(tree, base->source);
+    const struct tree_node *templates = tree_get(tree_get(base->source, "generated"), "templates");
+    if (templates != NULL)
+        tree_put(tree_open(tree, "generated"), "templates", tree_copy(templates));
     if (version == CURRENT)
         gate->file = g_strdup(base->file);
     g_autofree char *directory = g_path_get_dirname(base->file), *shared = g_path_get_dirname(gate->file);
@@ -140,10 +144,17 @@ static void conditions_share(struct tree_node *const *trees)
     }
 }
 
+/* Only a list of single sets, or of files, leaves out the versions' own failures. */
+static bool runs_own_faults(const struct input_options *input)
+{
+    return input->faults == NULL ||
+           g_regex_match_simple("(^|,)\\s*" FAULT_SETS_STANDARD "\\s*(,|$)", input->faults, 0, 0);
+}
+
 static struct tree_node *versions_join(const struct gate *gate, const struct input_options *input)
 {
     struct tree_node *trees[VERSIONS] = {tree_copy(gate->trees[BASELINE]), tree_copy(gate->trees[CURRENT])};
-    for (enum version_id version = 0; version < VERSIONS && input->faults == NULL; version++)
+    for (enum version_id version = 0; version < VERSIONS && runs_own_faults(input); version++)
         own_faults_list(trees, version);
     sets_share(trees);
     conditions_share(trees);
@@ -151,16 +162,17 @@ static struct tree_node *versions_join(const struct gate *gate, const struct inp
     value_copy(root, trees[CURRENT], "name");
     value_copy(root, trees[CURRENT], "description");
     tree_put(tree_open(root, "generated"), VARIANT_BASELINE, tree_text(gate->baseline, root->at));
+    value_copy(tree_open(root, "generated"), tree_get(trees[CURRENT], "generated"), GENERATED_PLACED);
     tree_put(variants, VARIANT_BASELINE, file_variant_make(trees[BASELINE], gate->baseline));
     tree_put(variants, VARIANT_CURRENT, file_variant_make(trees[CURRENT], input->files->pdata[0]));
     return root;
 }
 
 /* As an argument of --faults. */
-static char *all_sets_list(const struct tree_node *root)
+static char *rows_list(const struct tree_node *root, const struct input_options *input)
 {
-    const struct tree_node *sets = tree_get(root, "fault-sets");
-    GString *list = g_string_new(FAULT_SET_NONE);
+    const struct tree_node *sets = runs_own_faults(input) ? tree_get(root, "fault-sets") : NULL;
+    GString *list = g_string_new(input->faults != NULL ? input->faults : FAULT_SET_NONE);
     for (guint i = 0; i < tree_count(sets); i++)
         g_string_append_printf(list, ",%s", tree_name_at(sets, i));
     return g_string_free(list, FALSE);
@@ -177,10 +189,12 @@ GPtrArray *gate_load(struct gate *gate, const struct input_options *input, struc
     changes_find(gate);
     guarantees_compare(gate);
     expectations_compare(gate);
+    fault_sets_compare(gate);
+    placement_share(gate);
     struct tree_node *root = versions_join(gate, input);
-    g_autofree char *all_sets = all_sets_list(root);
+    g_autofree char *rows = rows_list(root, input);
     selection.only = NULL;
-    selection.faults = input->faults != NULL ? input->faults : all_sets;
+    selection.faults = rows;
     GPtrArray *scenarios = joined_files_load(gate->file, root, NULL, selection, ret_status);
     if (scenarios == NULL && gate->accept != NULL)
         cli_say(stderr, "crashq: if the keys of --accept depend on others, accept these too, or their whole section\n");

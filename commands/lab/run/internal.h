@@ -107,8 +107,6 @@ bool sweep_is_matrix(const struct scenario *base);
 /* False: no fault set can run with any of these variants; an error was printed. */
 bool matrix_is_possible(const struct scenario *base, const GPtrArray *variants);
 void matrix_json(struct json *json, const struct sweep *sweep);
-/* Writes the member `generated`, if --replication or --faults has added to the scenario. */
-void generated_json(struct json *json, const struct scenario *base);
 /* The status, or UNSURE if it is PASS although a design or a fault set could not run. */
 int status_with_skipped(int status, const struct scenario *base, const GPtrArray *variants);
 

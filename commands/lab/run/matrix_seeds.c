@@ -4,6 +4,7 @@
 
 #include "analysis/text/measure_traits.h"
 #include "commands/lab/run/matrix_cells.h"
+#include "sim/scenario/consumer_type.h"
 
 /* An outage often doubles in one seed of ten, because an election is split or a client tries the dead node first. So a
  * few seeds pass for good only if they would pass a limit that is this many times as strict. */
@@ -26,7 +27,7 @@ static bool settings_may_lose(const struct experiment *experiment)
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         may |= !scenario->producers[i].confirms || scenario->producers[i].has_ttl;
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        may |= scenario->consumers[i].auto_ack || scenario->consumers[i].acks_first;
+        may |= consumer_acks_early(&scenario->consumers[i]);
     return may;
 }
 

@@ -5,6 +5,7 @@
 
 #include "analysis/result/json.h"
 #include "commands/lab/tune/tune.h"
+#include "commands/study/experiment/generated_json.h"
 #include "sim/scenario/candidates.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/fault_sets.h"
@@ -214,6 +215,7 @@ static char *choice_json(const struct choice *choice, const struct scenario *bas
     json_unsigned(&json, "runs", choice->seeds);
     json_string(&json, "verdict", outcome_rows[choice_outcome(choice)].verdict);
     json_string(&json, "evidence", evidence);
+    generated_json(&json, base);
     json_open(&json, "choice", '{');
     json_unsigned(&json, "runs_used", choice->runs_used);
     json_unsigned(&json, "runs_of_table", (guint64)cells * choice->seeds);

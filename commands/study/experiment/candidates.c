@@ -5,6 +5,7 @@
 
 #include "analysis/result/json.h"
 #include "analysis/result/matrix.h"
+#include "analysis/text/measure_traits.h"
 #include "sim/scenario/candidates.h"
 #include "sim/scenario/fault_sets.h"
 
@@ -61,7 +62,7 @@ void candidate_judge(struct candidate *candidate, const GArray *all)
 
 /* ---- the cost ---- */
 
-static guint workers_count(const struct scenario *scenario)
+guint workers_count(const struct scenario *scenario)
 {
     guint count = 0;
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
@@ -110,14 +111,27 @@ static double limit_used(const struct scenario_expectation *expectation, double 
     return limit / value;
 }
 
+/* Any excess uses an infinite share of a limit of zero. A loss then comes first, and then the larger excess. */
+static bool is_closer(const struct closest *one, const struct closest *other)
+{
+    if (one->failed != other->failed)
+        return one->failed;
+    if (one->used != other->used || !isinf(one->used))
+        return one->used > other->used;
+    bool loses = measure_has(one->expectation->path, TRAIT_LOSS);
+    if (loses != measure_has(other->expectation->path, TRAIT_LOSS))
+        return loses;
+    return measure_unit_at(one->expectation->path) == measure_unit_at(other->expectation->path) &&
+           fabs(one->value - one->expectation->low) > fabs(other->value - other->expectation->low);
+}
+
 static void closest_offer(struct closest *closest, const struct experiment *cell,
                           const struct expectation_result *result)
 {
-    double used = limit_used(result->expectation, result->value);
-    bool failed = result->verdict == OUTCOME_FAILED;
-    if (!isnan(used) &&
-        (closest->cell == NULL || failed > closest->failed || (failed == closest->failed && used > closest->used)))
-        *closest = (struct closest){cell, result->expectation, result->value, used, failed};
+    struct closest offer = {cell, result->expectation, result->value, limit_used(result->expectation, result->value),
+                            result->verdict == OUTCOME_FAILED};
+    if (!isnan(offer.used) && (closest->cell == NULL || is_closer(&offer, closest)))
+        *closest = offer;
 }
 
 /* An expectation about every run keeps only one run's value, so each run is judged alone to find the worst. */
@@ -188,7 +202,7 @@ static void shown_json(struct json *json, const struct candidate *candidate)
             estimate_json(json, matrix_rows[matrix_shown[at]].key, &worst[at]);
 }
 
-static void candidate_json(struct json *json, const struct candidate *candidate)
+static void candidate_json(struct json *json, const struct candidate *candidate, const struct candidate *best)
 {
     guint runs = 0, expectations = 0;
     for (uint32_t i = 0; i < candidate->variant->point_count; i++) {
@@ -204,6 +218,7 @@ static void candidate_json(struct json *json, const struct candidate *candidate)
     json_string(json, "verdict",
                 candidate->outcome != OUTCOME_SKIPPED ? outcome_rows[candidate->outcome].verdict : NULL);
     json_string(json, "reason", candidate->reason);
+    json_bool(json, "cheaper", best != NULL && candidates_compare_cost(candidate, best) < 0);
     json_bool(json, "expects", expectations > 0);
     json_unsigned(json, "runs", runs);
     worst_json(json, candidate);
@@ -216,6 +231,6 @@ void candidates_json(struct json *json, const GArray *all, const struct candidat
     json_string(json, "best", best != NULL ? scenario_variant(best->variant) : NULL);
     json_open(json, "candidates", '[');
     for (guint i = 0; i < all->len; i++)
-        candidate_json(json, &g_array_index(all, struct candidate, i));
+        candidate_json(json, &g_array_index(all, struct candidate, i), best);
     json_close(json, ']');
 }

@@ -17,6 +17,7 @@ struct candidate {
 GArray *candidates_of_table(const struct scenario *base, const GPtrArray *variants, const GPtrArray *cells);
 /* Sets the outcome from all runs of its cells. A set that suits only other candidates leaves it untested. */
 void candidate_judge(struct candidate *candidate, const GArray *all);
+guint workers_count(const struct scenario *scenario);
 /* Negative if `one` has fewer nodes, or as many nodes and fewer workers. */
 int candidates_compare_cost(const struct candidate *one, const struct candidate *other);
 /* The cheapest candidate that passes, and of equal ones the first. NULL: there is none. */

@@ -100,9 +100,9 @@ def test_an_easier_failure_does_not_hide_a_regression(crashq):
     assert found(gate(crashq, old, new, status=1), "worse") == ["own-faults"]
 
 
-def test_a_failure_that_no_longer_suits_the_scenario_is_unsure(crashq):
+def test_a_failure_that_no_longer_suits_the_scenario_is_not_tested(crashq):
     old = SHOP.replace("nodes: 3", "nodes: 5").replace("leader of orders", "n5")
-    assert found(gate(crashq, old, SHOP, status=3), "unsure") == ["own-faults"]
+    assert found(gate(crashq, old, SHOP, status=1), "unsure") == ["own-faults"]
 
 
 def test_new_names_and_a_failure_of_both_versions_pass(crashq):
@@ -148,3 +148,6 @@ def test_the_recipe_for_ci_fails_a_weaker_version_until_a_commit_accepts_it(cras
     assert [case.get("name") for case in cases if case.find("failure") is not None] == ["guarantees", "verdict"]
     assert "queues.orders.fsync" in (crashq.directory / "comment.md").read_text().split("<details>")[0]
     assert (shell(f"{commit} -m 'Accept: queues.orders.fsync'"), shell(recipe)) == (0, 0)
+    crashq.write("design.yaml", "queues: {")
+    assert shell(recipe) == 2
+    assert "PASS" not in (crashq.directory / "comment.md").read_text() and not (crashq.directory / "junit.xml").exists()

@@ -55,6 +55,36 @@ def test_a_varied_value_replaces_that_of_set_in_the_chosen_variant(crashq):
     assert verdicts(crashq) == {"a_nodes-3": "violated", "a_nodes-5": "held"}
 
 
+def test_each_candidate_loses_the_disks_of_its_own_replicas(crashq):
+    crashq("tune", crashq.write("s.yaml", SHOP), "--faults", "process-dies,disks-replaced", "--vary", "cluster.nodes=3,5", "--set", "expect.lost=0", "--out", "first")
+    assert crashq.result("first")["choice"]["best"] == "nodes-3"
+    for nodes in (3, 5):
+        explained = crashq("run", "first/scenario.yaml", "--only", f"nodes-{nodes}", "--set", "faults=disks-replaced", "--explain").stdout
+        assert explained.count("disk: wipe") == nodes
+
+
+def test_the_summary_mentions_a_cheaper_candidate_that_could_not_be_tested(crashq):
+    file = crashq.write("s.yaml", SHOP.replace("n2", "n4").replace("nodes: 3", "nodes: 5"))
+    done = crashq("tune", file, "--faults", "crash,double", "--vary", "cluster.nodes=3,5", "--set", "expect.lost=0")
+    assert "1 cheaper candidate could not be fully tested: cluster.nodes = 3" in done.stdout
+
+
+@pytest.mark.parametrize("command", ["compare", "tune"])
+def test_a_candidate_that_fails_longer_faults_than_its_own_is_named(crashq, command):
+    options = [crashq.write("s.yaml", SHOP), "--faults", "producers-split", "--set", "expect.max-outage=10s"]
+    assert "lengthened" not in crashq(command, *options, "--vary", f"{TIMEOUT}=300ms,200ms").stdout
+    done = crashq(command, *options, "--vary", f"{TIMEOUT}=300ms,12s", status=1)
+    generated = crashq.result()["generated"]
+    assert (list(generated["time_unit_alone"]), generated["time_unit_for"]) == (["timeout-300ms"], "timeout-12s")
+    assert "for timeout-12s. Tested alone, timeout-300ms" in done.stdout
+
+
+def test_the_worst_failure_against_a_limit_of_zero_is_the_largest_loss(crashq):
+    sets = "".join(f"  {name}: [{{at: 1s, stall: consumer worker, for: 7s}}, {{at: {at}, kill: all, disk: wipe, restart: 1s}}]\n" for name, at in [("few", "3s"), ("many", "7s")])
+    crashq("compare", crashq.write("s.yaml", SHOP + sets), "--faults", "few,many", "--vary", "cluster.nodes=3,5", "--set", "expect.lost=0", "--runs", 2, status=1)
+    assert [one["worst"]["fault_set"] for one in crashq.result()["choice"]["candidates"]] == ["many", "many"]
+
+
 def test_tune_never_recommends_a_fault(crashq):
     done = crashq("tune", PAYMENTS, "--vary", "faults=zone-dies,gc-pause", "--minimize", "max-outage", status=2)
     assert "--faults" in done.stderr
