@@ -4,7 +4,8 @@
 #include <glib.h>
 #include <sanitizer/tsan_interface.h>
 
-/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker chooses these names */
+/* The linker chooses these names.
+ * NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl*,clang-diagnostic-reserved-identifier) */
 #define WRAPPED(name) __typeof__(name) __real_##name, __wrap_##name
 
 WRAPPED(g_mutex_lock);
@@ -52,4 +53,4 @@ void __wrap_g_once_init_leave(volatile void *location, gsize value)
     __tsan_release((void *)(guintptr)location);
     __real_g_once_init_leave(location, value);
 }
-/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl*,clang-diagnostic-reserved-identifier) */
