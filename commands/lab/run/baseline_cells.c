@@ -5,7 +5,6 @@
 #include "analysis/report/report.h"
 #include "analysis/result/matrix.h"
 #include "commands/lab/run/baseline.h"
-#include "commands/study/experiment/candidates.h"
 
 #define COST_RATIO_LEAST 1.1
 

@@ -4,7 +4,6 @@
 
 #include "analysis/result/json.h"
 #include "commands/lab/run/internal.h"
-#include "commands/study/experiment/generated_json.h"
 
 /* Counts for which the report shows the probability of a value above 0. */
 static const char *const rare_paths[] = {"messages.lost", "messages.missing", "messages.duplicated", "two_primaries"};

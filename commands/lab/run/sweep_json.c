@@ -2,7 +2,6 @@
  * measures. An experiment holds all runs of one point. */
 #include "analysis/result/json.h"
 #include "commands/lab/run/internal.h"
-#include "commands/study/experiment/generated_json.h"
 #include "sim/scenario/candidates.h"
 #include "sim/scenario/keys.h"
 #include "sim/scenario/path_patterns.h"

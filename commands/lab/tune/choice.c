@@ -5,7 +5,6 @@
 
 #include "analysis/result/json.h"
 #include "commands/lab/tune/tune.h"
-#include "commands/study/experiment/generated_json.h"
 #include "sim/scenario/candidates.h"
 #include "sim/scenario/evidence.h"
 #include "sim/scenario/fault_sets.h"
