@@ -1,6 +1,7 @@
 /* See generated_json.h. */
 #include "commands/study/experiment/generated_json.h"
 
+#include "analysis/result/json.h"
 #include "sim/scenario/stored_tree.h"
 #include "sim/scenario/value.h"
 

@@ -2,8 +2,9 @@
 #ifndef CRASHQ_EXPERIMENT_GENERATED_JSON_H
 #define CRASHQ_EXPERIMENT_GENERATED_JSON_H
 
-#include "analysis/result/json.h"
 #include "sim/scenario/scenario.h"
+
+struct json; /* analysis/result/json.h, whose names collide with those of json-c */
 
 void generated_json(struct json *json, const struct scenario *base);
 
