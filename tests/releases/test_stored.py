@@ -1,4 +1,5 @@
 """Opens the folder `cases` of the releases' archives, and tests that no command mixes the runs of two releases."""
+# Requires: gnuplot
 import json
 import re
 import shlex

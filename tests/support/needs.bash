@@ -1,5 +1,5 @@
 # Everything that a test can need from the machine. A script declares a need with `requires` or `provided` (cli.bash), and a C test
-# with a comment line such as "Requires: ptrace x86-64". All tests in tests/real also need `real`.
+# or a pytest file with a comment line such as "Requires: ptrace x86-64". All tests in tests/real also need `real`.
 
 # need_is_met BUILD_DIR NEED: also sets `remedy`. No probe uses the code under test, so a bug in crashq cannot cause a skip.
 need_is_met() {

@@ -1,4 +1,5 @@
 """Distributions over seeds, the phases of a failover, and the default plot of a comparison."""
+# Requires: gnuplot
 import csv
 import math
 

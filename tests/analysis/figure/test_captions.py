@@ -1,4 +1,5 @@
 """A caption has at most three sentences, and neither the picture nor the report repeats them."""
+# Requires: gnuplot
 import base64
 import csv
 import html

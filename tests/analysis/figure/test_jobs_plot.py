@@ -1,4 +1,5 @@
 """crashq plot --kind jobs"""
+# Requires: gnuplot
 import csv
 import pathlib
 

@@ -1,4 +1,5 @@
 """crashq plot --kind map"""
+# Requires: gnuplot
 import csv
 
 SCENARIO = """

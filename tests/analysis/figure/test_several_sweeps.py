@@ -1,4 +1,5 @@
 """crashq plot SWEEP SWEEP"""
+# Requires: gnuplot
 from plotted import Plot
 
 SCENARIO = """

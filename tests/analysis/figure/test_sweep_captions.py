@@ -1,4 +1,5 @@
 """Sweeps have latency curves, and no plot ranks what depends on automatic deadlines."""
+# Requires: gnuplot
 import pytest
 from test_captions import TOP, assert_said_once, plot
 

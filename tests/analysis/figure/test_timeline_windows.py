@@ -1,4 +1,5 @@
 """The law of a timeline: whatever the load, its rates are true, legible, and in a unit that fits."""
+# Requires: gnuplot
 import os
 import re
 

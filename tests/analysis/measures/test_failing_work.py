@@ -1,4 +1,5 @@
 """Attempts that fail or hang at a dependency are no service, and an isolated failure is no outage."""
+# Requires: gnuplot
 import csv
 import os
 import random

@@ -1,4 +1,5 @@
 """An ordinary comparison shows reordering, missing copies, bytes and a missing majority, and its advice works."""
+# Requires: gnuplot
 import csv
 import re
 

@@ -1,4 +1,5 @@
 """Verdicts, summaries, scorecards, traces, hunts and plots use the same word and the same number for the same thing."""
+# Requires: gnuplot
 import json
 import re
 import shlex

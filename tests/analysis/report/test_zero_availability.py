@@ -1,4 +1,5 @@
 """A comparison is reported and plotted even if its availability is 0 % or unknown."""
+# Requires: gnuplot
 import re
 
 PAUSE = [{"at": "0s", "pause": "n1", "for": "700ms"}]

@@ -1,4 +1,5 @@
 """A rejected command line ends with the corrected one, which must work."""
+# Requires: gnuplot
 import shlex
 
 import pytest

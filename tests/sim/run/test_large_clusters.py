@@ -9,7 +9,7 @@ import os
 
 import pytest
 
-SIZES = [int(size) for size in os.environ["SIZES"].split()]
+SIZES = [18, 35, 64] if os.environ.get("FULL_SIZE") else [35]
 CLIENTS = {"producers": {"p": {"queue": "q", "rate": "40/s", "connect": "a"}}, "consumers": {"w": {"queue": "q", "connect": "b"}}}
 ASYNCHRONOUS = {"replication": "passive", "confirm-after": "primary", "ship": {"delay": "500ms"}}
 KILL = {"at": "1s", "kill": "a", "restart": "1s"}

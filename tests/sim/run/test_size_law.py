@@ -10,7 +10,7 @@ import statistics
 import pytest
 from sweeps import measured
 
-SCENARIOS, MESSAGES_MOST = int(os.environ["SCENARIOS"]), int(os.environ["MESSAGES_MOST"])
+SCENARIOS, MESSAGES_MOST = (300, 40000) if os.environ.get("FULL_SIZE") else (12, 6000)
 EXCUSED_SHARE = 0.05
 SEEDS = 5  # if the first seed differs
 

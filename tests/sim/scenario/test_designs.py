@@ -228,7 +228,7 @@ def with_own_keys(rng, scenario, design):
     return scenario
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ["CASES"])))
+@pytest.mark.parametrize("seed", range(300 if os.environ.get("FULL_SIZE") else 5))
 def test_the_three_ways_to_name_a_design_give_the_same_run(crashq, seed):
     rng = random.Random(seed)
     scenario, own = generated(rng), rng.choice(DESIGNS)
@@ -239,7 +239,7 @@ def test_the_three_ways_to_name_a_design_give_the_same_run(crashq, seed):
         assert_column_equals(crashq, design, files[own], f"--set=queues.q.replication={design}")
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ["CASES"])))
+@pytest.mark.parametrize("seed", range(300 if os.environ.get("FULL_SIZE") else 5))
 def test_the_column_of_the_own_design_equals_the_file_and_the_others_equal_a_set(crashq, seed):
     rng, own = random.Random(-seed - 1), DESIGNS[seed % len(DESIGNS)]
     file = crashq.write("s.yaml", with_own_keys(rng, generated(rng), own))

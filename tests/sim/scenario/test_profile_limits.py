@@ -1,4 +1,5 @@
 """crashq offers only the designs and settings that a profile's broker, version and type of queue have."""
+# Requires: gnuplot
 import csv
 import io
 import json

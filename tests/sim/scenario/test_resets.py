@@ -109,7 +109,7 @@ def nested(scenario, values):
     return scenario
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ["CASES"])))
+@pytest.mark.parametrize("seed", range(300 if os.environ.get("FULL_SIZE") else 15))
 def test_explicit_keys_give_the_same_run_however_they_are_given(crashq, seed):
     """A sweep stores no fingerprints, so the runs are also compared by all their measures."""
     rng = random.Random(seed)

@@ -1,4 +1,5 @@
 """A guessed spelling gives the same run as the standard one, however it reaches the scenario."""
+# Requires: jsonschema
 import csv
 import json
 import os
@@ -132,7 +133,7 @@ def table(crashq, name):
 
 @pytest.mark.parametrize("name", SPELLINGS)
 def test_the_fingerprint_is_the_same(crashq, name):
-    for seed in range(1, 1 + int(os.environ["CASES"])):
+    for seed in range(1, 1 + (40 if os.environ.get("FULL_SIZE") else 2)):
         guess, usual = pairs(random.Random(f"{name} {seed}"))[name]
         assert fingerprint(crashq, system(**guess, seed=seed)) == fingerprint(crashq, system(**usual, seed=seed)), guess
 

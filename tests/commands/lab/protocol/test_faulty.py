@@ -1,4 +1,5 @@
 """Programs that crash, hang, write nonsense or are not deterministic."""
+# Requires: ps
 import json
 import os
 import re

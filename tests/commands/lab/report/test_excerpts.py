@@ -1,4 +1,5 @@
 """An edited reproducer stands for a later release that simulates the same seed differently."""
+# Requires: gnuplot
 import json
 import pathlib
 import re

@@ -1,4 +1,5 @@
 """compare without --runs or with several files, and plot without -o."""
+# Requires: gnuplot
 import csv
 import random
 

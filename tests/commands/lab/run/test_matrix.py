@@ -1,4 +1,5 @@
 """The table of designs and failures: its columns, rows, claims and formats."""
+# Requires: gnuplot
 import csv
 import html
 import io

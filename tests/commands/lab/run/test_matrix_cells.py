@@ -1,4 +1,5 @@
 """Each cell of a table of failures shows its loss, availability, latency and verdict, and no harmful cell looks harmless."""
+# Requires: gnuplot
 import collections
 import csv
 import html
@@ -250,7 +251,7 @@ def random_system(rng, has_deadline):
                   **{"measures": {"deadline": f"{int(max(job_s * 10, 0.5) * 1000)}ms"}} if has_deadline else {})
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ["SYSTEMS"])))
+@pytest.mark.parametrize("seed", range(100 if os.environ.get("FULL_SIZE") else 2))
 def test_a_harmful_cell_looks_worse_than_its_row_without_faults(crashq, seed):
     rng = random.Random(seed)
     compare(crashq, random_system(rng, has_deadline=seed % 2 == 0), "all", "standard", status=(0, 3))

@@ -1,4 +1,5 @@
 """A table of failures simulates only the windows and the seeds that it needs, and shows a provisional table meanwhile."""
+# Requires: gnuplot
 import fcntl
 import os
 import pty

@@ -22,7 +22,7 @@ def random_system(rng):
     return scenario
 
 
-@pytest.mark.parametrize("seed", range(int(os.environ["SYSTEMS"])))
+@pytest.mark.parametrize("seed", range(50 if os.environ.get("FULL_SIZE") else 1))
 def test_every_failure_reaches_every_design(crashq, seed):
     rng = random.Random(seed)
     scenario = random_system(rng)
@@ -77,7 +77,7 @@ COSTS = dict(confirm_median=".0021 .0021 .0042 .0041", bytes_per_message="2056 1
 
 
 def test_the_table_has_the_numbers_of_separate_comparisons(crashq):
-    known = KNOWN[:int(os.environ["ROWS"])]
+    known = KNOWN[:10 if os.environ.get("FULL_SIZE") else 1]
     scenario = yaml.safe_load((pathlib.Path(__file__).parents[4] / "scenarios/start-here/machine-dies.yaml").read_text())
     scenario["variants"]["quorum"] = {"queues.orders.replication": "quorum"}
     scenario |= {"duration": "40s", "fault-sets": {f"f{i}": faults for i, (faults, _) in enumerate(known)}}

@@ -264,7 +264,7 @@ def random_system(rng):
     return scenario
 
 
-SEEDS = range(int(os.environ["SYSTEMS"]))
+SEEDS = range(100 if os.environ.get("FULL_SIZE") else 1)
 
 
 def random_designs(rng):

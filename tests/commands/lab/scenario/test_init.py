@@ -1,4 +1,5 @@
 """`crashq init` writes a scenario that runs, also with each of its commented lines."""
+# Requires: jsonschema
 import os
 import pathlib
 import re

@@ -84,7 +84,7 @@ def error(full: Tree, scaled: Tree, row: str) -> float:
 
 def test_scaled_runs_predict_full_runs(crashq: Any) -> None:
     full_size = bool(os.environ.get("FULL_SIZE"))
-    first, last = map(int, os.environ["SCALE_SEEDS"].split("-"))
+    first, last = map(int, os.environ.get("SCALE_SEEDS", "1001-1050" if full_size else "6-7").split("-"))
     errors, verdicts = [], []
     for seed in range(first, last + 1):
         system, factor = generate(seed, (3000, 6000) if full_size else (900, 1200))
