@@ -13,6 +13,7 @@
 
 #include "real/supervisor/addresses.h"
 #include "real/supervisor/tree.h"
+#include "sim/run/tcp.h"
 
 #define LANE_CUT_PPM 1000000
 
@@ -32,23 +33,15 @@ struct wire_end {
     int64_t mute_ns;       /* ... and answers no packet with a reset before this time */
     uint32_t events;       /* that epoll has reported for it, and that still hold */
     bool held;             /* a program has its socket open, so connections.c ends it after a long silence */
-    bool finished;         /* its last segment is a FIN */
+    bool finished;         /* it has written a FIN */
     bool lingers;          /* a close() may wait until it is flushed */
 
-    /* The bytes to the peer. Segments have consecutive numbers, and stay until they are acknowledged and delivered. */
-    GPtrArray *segments;
-    uint64_t first, acknowledged, received, delivered;
-    size_t queued_bytes, window_bytes;
-    size_t offset;       /* in the next segment to deliver */
-    GQueue packets;      /* on their way to the peer */
-    uint64_t sent, echo; /* tickets: of its last transmission, and of the newest one that it has got from the peer */
-    uint64_t peer_echo;  /* the newest echo of the peer */
-    int64_t round_trip_ns, timer_ns, heard_ns;
-    int64_t timed_out_ns; /* the first of the present timeouts; NS_NEVER: there is none */
-    int64_t stalled_ns;   /* since then, the peer's program has had no room for its bytes; NS_NEVER: it has */
-    int timeouts;
+    struct tcp_end tcp; /* a FIN is the last byte of its stream */
+    GByteArray *bytes;  /* taken from its program, and not yet given to the peer's */
+    uint64_t delivered; /* the offset of the first of them */
+    int64_t heard_ns;
+    int64_t stalled_ns; /* since then, the peer's program has had no room for its bytes; NS_NEVER: it has */
     bool has_user_timeout;
-    bool probed;                             /* it has sent a tail loss probe */
     uint32_t untold_taken, untold_delivered; /* bytes since the last look of traffic.c */
 };
 
@@ -76,12 +69,9 @@ void wire_end_forget(struct wire_end *end, bool tells, int64_t now_ns);
 int64_t wire_end_waits_since_ns(const struct wire_end *end);
 /* The fate of a packet of this end, apart from chance. */
 enum tcp_peer wire_end_peer(const struct wire_end *end);
-/* The bytes that it has sent and that the peer has not acknowledged. A FIN counts as one, as in TCP. */
+/* The bytes that it has taken and that the peer has not acknowledged. A FIN counts as one, as in TCP. */
 size_t wire_end_unacknowledged(const struct wire_end *end);
 /* Whether the peer has acknowledged its FIN, or its host has forgotten the connection. */
 bool wire_end_is_flushed(const struct wire_end *end);
-
-/* The kernel rounds a timer up to a step that grows with its length (kernel/time/timer.c). */
-int64_t wire_timer_end_ns(int64_t from_ns, int64_t length_ns);
 
 #endif

@@ -98,8 +98,7 @@ void traffic_follow(struct tree *tree, struct wire *wire)
             traffic_report(tree, own->host, NULL, told);
     }
     bool closed = (own->events & (EPOLLRDHUP | EPOLLERR)) != 0;
-    wire->has_ended =
-        closed || own->socket < 0 || (other->finished && other->delivered == other->first + other->segments->len);
+    wire->has_ended = closed || own->socket < 0 || (other->finished && other->delivered == other->tcp.written);
     if (wire->has_ended)
         traffic_report(tree, own->host, NULL,
                        tracer_event_of(closed ? TRAFFIC_CLOSED : TRAFFIC_BROKEN, &own->address, &other->address));

@@ -134,7 +134,7 @@ enum step call_close(struct tree *tree, struct thread *thread)
         end->lingers = true;
         thread->wait.lingers_at = end;
         thread->wait.until_ns =
-            linger.l_linger < 0 ? NS_NEVER : wire_timer_end_ns(tree->now_ns, linger.l_linger * NS_PER_S);
+            linger.l_linger < 0 ? NS_NEVER : tcp_timer_end_ns(tree->now_ns, linger.l_linger * NS_PER_S);
         thread->wait.returned = close_returned;
     }
     close(copy);

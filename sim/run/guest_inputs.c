@@ -13,14 +13,6 @@ static void *table_new(struct wires *wires, uint64_t count, uint64_t each)
     return arena_at(&wires->arena, arena_reserve(&wires->arena, (uint32_t)(count * each / UNIT_BYTES + 1)));
 }
 
-static bool loses_packets_from_start(const struct scenario *scenario)
-{
-    uint32_t loss_ppm = scenario->loss_ppm;
-    for (uint32_t fault = 0; fault < scenario->guest->own_faults; fault++)
-        loss_ppm |= scenario->faults[fault].loss_ppm;
-    return loss_ppm > 0;
-}
-
 /* The simulator has sized its tables for the scenario as it is now. These ones have room for later queues and faults,
  * and are the same whether or not the scenario already lists them. */
 void wires_init(struct simulator *sim)
@@ -30,8 +22,6 @@ void wires_init(struct simulator *sim)
     arena_init(&wires->arena, sizeof *wires, WIRES_BYTES);
     sim->faults = table_new(wires, scenario->guest->own_faults + GUEST_FAULTS, sizeof *sim->faults);
     sim->roles = table_new(wires, (uint64_t)scenario->node_count * scenario_queue_room(scenario), sizeof *sim->roles);
-    if (!loses_packets_from_start(scenario))
-        sim->lossy_lanes = NULL;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
         sim->shape->queue[queue].undeclared = queue >= scenario->guest->own_queues;
     world_offer(sim->world, &wires->step);
@@ -137,8 +127,6 @@ static void queue_change(struct simulator *sim, const struct guest_input *input)
 static void fault_inject(struct simulator *sim, uint32_t fault)
 {
     const struct scenario_fault *injected = &sim->scenario->faults[fault];
-    if (injected->loss_ppm > 0 && sim->lossy_lanes == NULL)
-        sim->lossy_lanes = table_new(sim->wires, 2 * (uint64_t)sim->shape->connection_count, sizeof *sim->lossy_lanes);
     sim->faults[fault].identity = digest_bytes(injected->name, strlen(injected->name), 0).low;
     stream_seed(&sim->faults[fault].schedule, sim->options.seed, DRAW_FAULT, sim->faults[fault].identity);
     sim->armed = fault + 1;

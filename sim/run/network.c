@@ -1,8 +1,8 @@
 /* The network. Every frame has its own latency. Each direction of a connection sends one frame at a time and keeps
  * their order, as TCP does.
  *
- * Packet loss and cuts delay frames but never lose them, because TCP sends them again. tcp.h says how long a lost
- * packet takes. After fifteen losses in a row the packet gets through, so that loss alone never breaks a connection.
+ * Packet loss and cuts delay frames but never lose them, because TCP sends them again. A connection that loses
+ * packets has a congestion window, and is simulated packet by packet (lossy_links.h).
  *
  * A frame that reaches a cut direction, or a machine without power, waits there with all frames behind it. TCP tries
  * again after 200 ms, 400 ms, ... up to 120 s, so traffic resumes at the first retransmission after the cut has healed,
@@ -112,8 +112,9 @@ static uint32_t independent_losses_ppm(uint64_t one, uint64_t other)
     return (uint32_t)(one + other - one * other / PPM);
 }
 
-static uint32_t lane_loss_ppm(const struct simulator *sim, const struct lane *lane)
+uint32_t network_loss_ppm(const struct simulator *sim, uint32_t connection, unsigned end)
 {
+    const struct lane *lane = lane_of(sim, connection, end);
     const struct scenario_fault *fault = lane_degraded(sim, lane);
     uint32_t loss_ppm = independent_losses_ppm(sim->scenario->loss_ppm, fault == NULL ? 0 : fault->loss_ppm);
     for (uint64_t cursor = 0; (fault = lane_next_impairment(sim, lane, &cursor)) != NULL;)
@@ -159,17 +160,9 @@ static int64_t lane_latency_ns(const struct simulator *sim, const struct lane *l
     return lane_is_slowed(lane) ? lane_slowed_ns(sim, lane, latency_ns, identity, index) : latency_ns;
 }
 
-static uint8_t packet_losses(const struct simulator *sim, uint32_t loss_ppm, uint64_t key)
+int64_t network_median_ns(const struct simulator *sim, uint32_t connection, unsigned end)
 {
-    uint8_t losses = 0;
-    while (losses < TCP_RETRIES_MAX &&
-           draw_below(draw_keyed(sim->options.seed, DRAW_LOSS, key, losses), PPM) < loss_ppm)
-        losses++;
-    return losses;
-}
-
-static int64_t lane_median_ns(const struct simulator *sim, const struct lane *lane)
-{
+    const struct lane *lane = lane_of(sim, connection, end);
     const struct scenario_fault *fault = lane_degraded(sim, lane);
     int64_t latency_ns = variate_at(lane_distance(sim, lane), UINT64_MAX / 2);
     if (fault != NULL)
@@ -179,29 +172,30 @@ static int64_t lane_median_ns(const struct simulator *sim, const struct lane *la
     return latency_ns;
 }
 
-/* Draws the losses of a frame, and moves the tokens of earlier frames whose arrival it changes. */
-NOT_INLINED
-static void network_transmit_lossy(struct simulator *sim, const struct due *token, struct tcp_packet packet,
-                                   uint64_t key, uint64_t bytes)
+void network_schedule_arrival(struct simulator *sim, const struct due *token, int64_t due_ns)
 {
     struct lane *lane = lane_of(sim, token->connection, token->end);
-    struct lossy_lane *lossy = &sim->lossy_lanes[lane - sim->lanes];
-    uint32_t loss_ppm = lane_loss_ppm(sim, lane);
-    packet.opens = token->kind == DUE_ARRIVE &&
-                   (token->argument == ACTION_ACCEPT || token->argument == ACTION_ESTABLISHED);
-    packet.losses = packet_losses(sim, loss_ppm, key);
-    for (uint64_t segment = 1; loss_ppm > 0 && segment * TCP_SEGMENT_BYTES < bytes; segment++) {
-        uint8_t losses = packet_losses(sim, loss_ppm, digest_u64(key, segment));
-        packet.inner_losses = losses > packet.inner_losses ? losses : packet.inner_losses;
+    if (due_ns > lane->last_due_ns)
+        lane->last_due_ns = due_ns;
+    event_queue_push(&sim->queue, lane->last_due_ns, token);
+}
+
+/* A SYN and its answer have no window, and only a timeout repairs their loss. */
+NOT_INLINED
+static void network_transmit_lossy(struct simulator *sim, const struct due *token, uint64_t bytes, int64_t latency_ns,
+                                   int64_t due_ns, uint64_t key)
+{
+    if (token->kind != DUE_ARRIVE || (token->argument != ACTION_ACCEPT && token->argument != ACTION_ESTABLISHED)) {
+        lossy_link_send(sim, token, bytes, latency_ns, due_ns, key);
+        return;
     }
-    int64_t back_ns = lane_median_ns(sim, lane_of(sim, token->connection, 1u - token->end)), arrivals_ns[TCP_TAIL_MAX];
-    uint32_t revised = tcp_send(&lossy->sender, &packet, ns_later(lane_median_ns(sim, lane), back_ns), arrivals_ns);
-    lossy->tokens[revised] = *token;
-    for (uint32_t i = 0; i < revised; i++)
-        CHECK(event_queue_cancel(&sim->queue, lossy->events[i]));
-    for (uint32_t i = 0; i <= revised; i++)
-        lossy->events[i] = event_queue_push(&sim->queue, arrivals_ns[i], &lossy->tokens[i]);
-    lane->last_due_ns = arrivals_ns[revised];
+    uint32_t loss_ppm = network_loss_ppm(sim, token->connection, token->end);
+    for (unsigned retries = 0; retries < TCP_RETRIES_MAX; retries++) {
+        if (draw_below(draw_keyed(sim->options.seed, DRAW_LOSS, key, retries), PPM) >= loss_ppm)
+            break;
+        due_ns = ns_later(due_ns, tcp_opening_timeout_ns(retries));
+    }
+    network_schedule_arrival(sim, token, due_ns);
 }
 
 void network_transmit(struct simulator *sim, const struct due *token, uint64_t identity, uint64_t index, uint64_t bytes)
@@ -216,14 +210,10 @@ void network_transmit(struct simulator *sim, const struct due *token, uint64_t i
     int64_t latency_ns = lane_latency_ns(sim, lane, identity, index), due_ns = ns_later(leaves, latency_ns);
     if (lane->crossing != 0 && (token->kind == DUE_HEARTBEAT_ARRIVES || token->argument == ACTION_DELIVER))
         sim->totals.cross_zone_bytes += bytes;
-    if (sim->lossy_lanes != NULL) {
-        network_transmit_lossy(sim, token, (struct tcp_packet){.sent_ns = leaves, .latency_ns = latency_ns},
-                               digest_u64(identity, index), bytes);
-        return;
-    }
-    if (due_ns > lane->last_due_ns)
-        lane->last_due_ns = due_ns;
-    event_queue_push(&sim->queue, lane->last_due_ns, token);
+    if (sim->lossy_links != NULL && lossy_link_is_needed(sim, token->connection, token->end))
+        network_transmit_lossy(sim, token, bytes, latency_ns, due_ns, digest_u64(identity, index));
+    else
+        network_schedule_arrival(sim, token, due_ns);
 }
 
 static void network_token(struct simulator *sim, uint32_t connection, unsigned end, enum due_kind station,
@@ -568,17 +558,17 @@ void network_retransmit(struct simulator *sim, const struct due *due)
 void network_delay(struct simulator *sim, uint32_t connection, unsigned end, int64_t ns)
 {
     struct lane *lane = lane_of(sim, connection, end);
-    if (sim->lossy_lanes == NULL && lane->last_due_ns < ns_later(sim->now_ns, ns))
+    if (lane->last_due_ns < ns_later(sim->now_ns, ns))
         lane->last_due_ns = ns_later(sim->now_ns, ns);
 }
 
 void network_closed(struct simulator *sim, uint32_t connection)
 {
     sim->generations[connection]++;
+    if (sim->lossy_links != NULL)
+        lossy_link_close(sim, connection);
     for (unsigned end = 0; end < 2; end++) {
         struct lane *lane = lane_of(sim, connection, end);
-        if (sim->lossy_lanes != NULL)
-            sim->lossy_lanes[lane - sim->lanes].sender = (struct tcp_sender){0};
         *lane = (struct lane){.identity = lane->identity,
                               .numbered = lane->numbered,
                               .heartbeats = lane->heartbeats,

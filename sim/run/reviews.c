@@ -137,7 +137,8 @@ static uint32_t clients_hit(const struct simulator *sim, node_set nodes)
     return flags;
 }
 
-/* Whether a processor, disk or link has a backlog of more than one review: then the queue is slow, not stuck. */
+/* Whether a processor, disk or link has a backlog of more than one review, or a lossy link delays a frame by more than
+ * a timeout: then the queue is slow, not stuck. */
 static bool is_overloaded(const struct simulator *sim)
 {
     int64_t interval_ns = review_interval_ns(sim), late_ns = ns_later(sim->now_ns, interval_ns);
@@ -149,7 +150,8 @@ static bool is_overloaded(const struct simulator *sim)
             return true;
     }
     for (uint32_t lane = 0; lane < 2 * sim->shape->connection_count; lane++)
-        if (sim->lanes[lane].free_ns > late_ns)
+        if (sim->lanes[lane].free_ns > late_ns ||
+            lossy_link_overdue_ns(sim, lane / 2, lane % 2) < sim->now_ns - TCP_TIMEOUT_MIN_NS)
             return true;
     return false;
 }

@@ -22,8 +22,8 @@
 #include "sim/run/balancer.h"
 #include "sim/run/brokers/behaviour.h"
 #include "sim/run/event_queue.h"
+#include "sim/run/lossy_links.h"
 #include "sim/run/simulator.h"
-#include "sim/run/tcp.h"
 #include "sim/world/event.h"
 #include "sim/world/watch.h"
 
@@ -46,6 +46,7 @@ enum due_kind {
     DUE_END,
     DUE_WIRE, /* guest_connections.h */
     DUE_SAMPLE, /* argument: the number of a sample of the limits */
+    DUE_PACKETS, /* connection: a packet or a timer of its lossy link */
 };
 
 enum orphan { /* a socket that its client has closed with unsent data */
@@ -83,12 +84,6 @@ static inline bool lane_is_slowed(const struct lane *lane)
 {
     return (lane->degraded | lane->impairments) != 0;
 }
-
-struct lossy_lane { /* the tokens of the packets in the sender's tail can still move */
-    struct tcp_sender sender;
-    struct due tokens[TCP_TAIL_MAX];
-    event_handle events[TCP_TAIL_MAX];
-};
 
 struct work {           /* the CPU of a node, or a consumer */
     struct due result;  /* the token to apply when the work is done */
@@ -203,7 +198,7 @@ struct simulator {
     /* arrays in the same allocation, after this struct */
     struct host_slot *host_slots; /* by actor */
     struct lane *lanes;           /* connection * 2 + end */
-    struct lossy_lane *lossy_lanes; /* the same; NULL: the scenario loses no packets */
+    struct lossy_link *lossy_links; /* by connection; NULL: the scenario cannot lose packets */
     uint32_t *generations;        /* by connection */
     struct process *processes;    /* by client */
     struct fault_state *faults;   /* by fault */
@@ -255,7 +250,7 @@ void network_send_dropped(struct simulator *sim, const struct world_effects *eff
 /* The node has lost its power. If its TCP had delayed the acknowledgement of the client's last packet, the client sends
  * that packet again. */
 void network_send_unacknowledged(struct simulator *sim, uint32_t connection);
-/* Frames that are sent to this end from now on arrive no sooner than after this time, unless packets get lost. */
+/* Frames that are sent to this end from now on arrive no sooner than after this time. */
 void network_delay(struct simulator *sim, uint32_t connection, unsigned end, int64_t ns);
 /* The node at this end has lost its power, and its peer is a node. */
 void network_peer_forgets(struct simulator *sim, uint32_t connection, unsigned end);
@@ -266,6 +261,11 @@ void network_closed(struct simulator *sim, uint32_t connection);
 /* Sends something now, and schedules `token` for its arrival. `identity` and `index` key its draws. */
 void network_transmit(struct simulator *sim, const struct due *token, uint64_t identity, uint64_t index,
                       uint64_t bytes);
+/* Schedules `token` for this time, or behind the earlier frames of its lane. */
+void network_schedule_arrival(struct simulator *sim, const struct due *token, int64_t due_ns);
+/* The present packet loss and median latency on the way to this end. */
+uint32_t network_loss_ppm(const struct simulator *sim, uint32_t connection, unsigned end);
+int64_t network_median_ns(const struct simulator *sim, uint32_t connection, unsigned end);
 
 /* Whether both nodes run, and the frames of each reach the other now. A node reaches itself. */
 bool network_joins(const struct simulator *sim, uint32_t node, uint32_t other);

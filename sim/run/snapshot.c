@@ -76,6 +76,12 @@ static void run_pass(struct state_pass *pass, struct simulator *sim)
         pass_vector(pass, &sim->host_slots[actor].slowing);
         pass_vector(pass, &sim->host_slots[actor].impaired);
     }
+    for (uint32_t lane = 0; sim->lossy_links != NULL && lane < 2 * sim->shape->connection_count; lane++) {
+        struct lossy_link *link = &sim->lossy_links[lane / 2];
+        pass_vector(pass, &link->senders[lane % 2].packets.items);
+        pass_vector(pass, &link->senders[lane % 2].segments.items);
+        pass_vector(pass, &link->frames[lane % 2].items);
+    }
     behaviours_pass(sim, pass);
     if (sim->verifier != NULL)
         verifier_pass(sim->verifier, pass);

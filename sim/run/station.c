@@ -314,6 +314,8 @@ static void station_too_early(struct simulator *sim, const struct due *due)
         return;
     if (station_holds(sim, due))
         return; /* behind the frames that it has postponed */
+    if (lossy_link_overdue_ns(sim, due->connection, due->end) != NS_NEVER && !lane->retransmitting)
+        again_ns = sim->lossy_links[due->connection].event_ns;
     if (again_ns <= sim->now_ns && cpu_is_busy(sim, due->actor))
         cpu_wait(sim, due);
     else

@@ -1,60 +1,97 @@
-/* Computes how long Linux's TCP needs to repair lost packets, in one direction of a connection. The simulator uses it
- * to delay the frames on a lossy link.
+/* One end of a TCP connection, packet by packet, with the parts of Linux that decide when bytes arrive. It counts
+ * bytes, and its user keeps their content. The simulator uses it on lossy links (lossy_links.c), and virtual time for
+ * all connections between machines (real/supervisor/tcp_emulation.c).
  *
- * Fast retransmit (RACK, RFC 8985; net/ipv4/tcp_recovery.c): a packet is sent again when a later one was acknowledged,
- * and it has been out for a round trip and a quarter.
+ * congestion window limits the packets in flight (congestion.h); the bytes that wait for it then share packets RACK a
+ * segment is sent again when a later transmission is acknowledged (RFC 8985) tail loss probe after two round trips of
+ * silence, one more packet tries to provoke that acknowledgement timeout a round trip and 200 ms, doubled each time
+ * (RFC 6298). It repairs the loss of all packets in flight, or of their acknowledgements. A small window makes that
+ * common, so timeouts cause most of the delay on a lossy link. delayed ACK an end that usually replies waits up to 40
+ * ms for a reply that can carry the acknowledgement
  *
- * Tail loss probe (tcp_schedule_loss_probe): without a later packet, the last one is sent again after two round trips
- * and 2 ms, and its acknowledgement reveals the losses before it. If it is the only one, the probe waits for as long
- * as a timeout, because the peer may be delaying its acknowledgement.
- *
- * Timeout (RFC 6298): a round trip and 200 ms, doubled each time. It repairs a lost probe. It also repairs a lost
- * retransmission unless other packets are in flight, because in recovery only acknowledgements release new packets
- * (tcp_cwnd_reduction).
- *
- * So the arrival of a lost packet depends on packets that are not sent yet. The tail holds such packets, each with its
- * arrival if nothing follows. The next packet revises these times. There is no congestion window, and acknowledgements
- * are not lost. */
+ * Each transmission has a ticket, counted from 1, and each packet echoes the newest ticket that its sender has
+ * received. Packets never overtake each other, so the echo says which segments have arrived and which are lost. It
+ * takes the place of selective acknowledgements. The receiver's window is unlimited. */
 #ifndef CRASHQ_TCP_H
 #define CRASHQ_TCP_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "models/base/draw.h"
+#include "sim/run/congestion.h"
+#include "sim/run/fifo.h"
+#include "sim/run/tcp_timers.h"
 
-#define TCP_RETRIES_MAX 15     /* net.ipv4.tcp_retries2 */
 #define TCP_SEGMENT_BYTES 1448 /* Ethernet, with timestamps */
-#define TCP_TAIL_MAX 4         /* after more losses in a row, the earlier ones keep their times */
-#define TCP_DENSE_PACKETS 3    /* so many packets per round trip keep acknowledgements coming during a recovery */
+#define TCP_PATH_CUT_PPM 1000000
 
-/* The last packet of a frame. */
+struct tcp_path { /* from an end to its peer; the user may change the loss and the delay between any two calls */
+    int64_t loss_ppm, delay_ns;
+    struct stream losses;
+};
+
 struct tcp_packet {
-    int64_t sent_ns, latency_ns;
-    uint8_t losses;       /* how often it is lost in a row */
-    uint8_t inner_losses; /* the most among the earlier packets of its frame */
-    bool opens;           /* SYN, or its answer */
+    int64_t due_ns;
+    uint64_t from, to; /* its bytes, as offsets in the stream */
+    uint64_t ticket;   /* 0: it has no bytes */
+    int64_t sent_ns;
+    uint64_t acknowledges, echo;
+    int64_t echo_sent_ns;
+    bool resets;
 };
 
-struct tcp_sender {
-    struct tcp_packet tail[TCP_TAIL_MAX];
-    uint32_t tail_count;
-    int64_t timer_ns;                           /* the first retransmission of the tail, if nothing follows */
-    int64_t settled_ns;                         /* arrival of the last packet before the tail */
-    int64_t last_ns;                            /* arrival of the last packet */
-    int64_t acknowledged_ns[TCP_DENSE_PACKETS]; /* a round trip after each of the last packets, the oldest first */
+enum tcp_phase { TCP_PHASE_OPEN, TCP_PHASE_RECOVERY, TCP_PHASE_TIMED_OUT };
+
+struct tcp_receiver {
+    uint64_t received;      /* the peer's bytes that have arrived without a gap */
+    uint64_t highest;       /* ... or behind one */
+    uint64_t acknowledged;  /* ... and that a packet has reported */
+    uint64_t largest_bytes; /* of one packet */
+    uint64_t echo;
+    int64_t echo_sent_ns;
+    int64_t heard_ns; /* when bytes last arrived */
+    int64_t timer_ns; /* of the delayed acknowledgement */
+    bool replies;     /* this end has promptly sent bytes in response */
 };
 
-/* Sends a packet. Returns the number N of packets directly before it whose arrivals it revises. `ret_arrivals_ns` gets
- * their N times and then its own, in ascending order. */
-uint32_t tcp_send(struct tcp_sender *sender, const struct tcp_packet *packet, int64_t round_trip_ns,
-                  int64_t ret_arrivals_ns[TCP_TAIL_MAX]);
+struct tcp_end {
+    struct tcp_path path;
+    struct fifo packets;                  /* struct tcp_packet: on their way to the peer */
+    struct fifo segments;                 /* sent, and not acknowledged without a gap */
+    uint64_t written, sent, acknowledged; /* offsets in its stream */
+    uint64_t tickets, peer_echo;
+    uint32_t in_flight, lost; /* segments; the others have arrived behind a gap */
+    uint32_t used;            /* the most in flight, until `used_until` is acknowledged */
+    uint64_t used_until;
+    struct congestion congestion;
+    enum tcp_phase phase;
+    uint64_t phase_until; /* the phase is open again when this is acknowledged */
+    uint64_t probe_until; /* the same for a tail loss probe; 0: there is none */
+    bool loss_is_real;    /* the probe or the phase repairs a lost segment, and not only a late or lost ACK */
+    int64_t round_trip_ns, deviation_ns; /* smoothed */
+    int64_t timer_ns;
+    uint32_t timeouts;    /* in a row */
+    int64_t timed_out_ns; /* the first of them; NS_NEVER: there is none */
+    struct tcp_receiver receiver;
+};
 
-/* The retransmission timeout after this number of earlier ones. */
-int64_t tcp_timeout_ns(int64_t round_trip_ns, unsigned retries);
+/* The user then seeds `path.losses`. */
+void tcp_init(struct tcp_end *end, int64_t round_trip_ns);
+void tcp_free(struct tcp_end *end);
 
-/* When Linux retransmits on a local network, if it sets its timer at this uptime after this number of retransmissions.
- * Its timeout has a whole tick for the round trip. Its timer wheel (kernel/time/timer.c, with HZ=250) rounds a longer
- * wait up to 32 ms, 256 ms or 2 s. So the retransmissions come after 0.21, 0.63, 1.46, 3.1, 6.5 and 13.2 s. Those of an
- * opening come after 1, 2, 3, 4, 5, 7 and 11 s (net.ipv4.tcp_syn_linear_timeouts). */
-int64_t tcp_linux_due_ns(int64_t uptime_ns, unsigned retries, bool opens);
+/* Appends bytes to the stream, and sends as many as the window allows. */
+void tcp_write(struct tcp_end *end, uint64_t bytes, int64_t now_ns);
+/* How many more bytes would leave at once, or with the next probe. */
+uint64_t tcp_room_bytes(const struct tcp_end *end);
+void tcp_send_reset(struct tcp_end *end, int64_t now_ns);
+
+/* When the next packet of this end reaches its peer; NS_NEVER: none is on its way. */
+int64_t tcp_arrival_ns(const struct tcp_end *from);
+/* Takes that packet off the path. */
+struct tcp_packet tcp_take_packet(struct tcp_end *from);
+/* Afterwards, `end->receiver.received` bytes of the peer's stream can be read. */
+void tcp_receive(struct tcp_end *end, const struct tcp_end *peer, const struct tcp_packet *packet, int64_t now_ns);
+
+/* When tcp_fire_timers() is next due, or NS_NEVER. */
+int64_t tcp_timers_due_ns(const struct tcp_end *end);
+void tcp_fire_timers(struct tcp_end *end, int64_t now_ns);
 
 #endif

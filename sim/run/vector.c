@@ -7,11 +7,11 @@
 #include "models/base/host.h"
 #include "models/base/inlining.h"
 
-#define FIRST_BYTES 4096u
+#define FIRST_BYTES 512u /* small, because each lossy connection has six vectors */
 
 void vector_init(struct vector *vector, uint32_t item_bytes)
 {
-    CHECK(item_bytes > 0 && item_bytes <= FIRST_BYTES);
+    CHECK(item_bytes > 0);
     *vector = (struct vector){.item_bytes = item_bytes};
 }
 
@@ -36,7 +36,8 @@ static void vector_grow(struct vector *vector, uint64_t capacity)
 NOT_INLINED
 void vector_double(struct vector *vector)
 {
-    vector_grow(vector, vector->capacity == 0 ? FIRST_BYTES / vector->item_bytes : vector->capacity * 2);
+    uint64_t first = (FIRST_BYTES + vector->item_bytes - 1) / vector->item_bytes;
+    vector_grow(vector, vector->capacity == 0 ? first : vector->capacity * 2);
 }
 
 void vector_remove(struct vector *vector, uint64_t index, uint64_t count)

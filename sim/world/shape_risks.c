@@ -208,13 +208,13 @@ int64_t shape_session_end_min_ns(const struct world_shape *shape)
 #define LOST_IN_A_ROW_PER_BILLION 1
 
 /* The longest time that one packet spends on retransmissions (200 ms, 400 ms, ...), ignoring cases of less than one in
- * a billion. */
+ * a billion. It may wait behind an earlier packet, for which the loss of the acknowledgement counts too. */
 static int64_t retransmissions_ns(uint32_t loss_ppm)
 {
-    uint64_t per_billion = 1000000000;
+    uint64_t per_billion = 1000000000, failure_ppm = 2 * (uint64_t)loss_ppm - (uint64_t)loss_ppm * loss_ppm / 1000000;
     int64_t ns = 0;
     for (int64_t wait_ns = 200 * NS_PER_MS; loss_ppm > 0 && per_billion > LOST_IN_A_ROW_PER_BILLION; wait_ns *= 2) {
-        per_billion = per_billion * loss_ppm / 1000000;
+        per_billion = per_billion * failure_ppm / 1000000;
         ns += wait_ns;
         if (wait_ns > 1000 * NS_PER_S)
             return NS_NEVER;

@@ -17,6 +17,7 @@
 #define PROBE_EVERY_NS (50 * NS_PER_MS)
 #define ASK_EVERY_MIN_NS (200 * NS_PER_MS)
 #define ASK_EVERY_MAX_NS (5 * NS_PER_S)
+#define BOOT_SPREAD_NS (200 * NS_PER_MS)
 #define STOP_PATIENCE_NS (60 * NS_PER_S)
 #define RETRY_US (100 * G_TIME_SPAN_MILLISECOND)
 
@@ -118,12 +119,22 @@ static void node_start(struct cluster *cluster, uint32_t node)
     cluster->members[node].wanted = cluster->plan->broker->start(cluster, node, home);
 }
 
+/* Real machines never boot at the same instant. In virtual time they would, and two servers that dial each other at
+ * once can then both close their connection as the duplicate. */
+static int64_t boot_offset_ns(struct cluster *cluster, uint32_t node)
+{
+    for (uint32_t other = 0; other < cluster->scenario->node_count; other++)
+        if (other != node && cluster->members[other].wanted && !cluster->members[other].serves)
+            return (int64_t)draw_below(stream_next(&cluster->boots), BOOT_SPREAD_NS);
+    return 0;
+}
+
 /* Computation takes little virtual time, so a restarted node first waits for the rest of the scenario's boot time. Its
  * last boot tells how much it will compute. */
 static void member_start(struct cluster *cluster, uint32_t actor)
 {
     struct member *member = &cluster->members[actor];
-    bool reboots = cluster->plan->is_virtual && member->started_ns != 0;
+    bool reboots = member->started_ns != 0;
     if (member->started_ns != 0 && cluster->plan->shape->actors[actor].lane == 0)
         live_log_observe(cluster->log, &(struct observation){.kind = OBSERVE_STARTED, .actor = (uint16_t)actor});
     cluster_pause(cluster, actor, false);
@@ -135,14 +146,16 @@ static void member_start(struct cluster *cluster, uint32_t actor)
             cluster->user_program != NULL ? user_program_start(cluster->user_program) : client_start(cluster, actor);
         return;
     }
-    if (!reboots) {
-        node_start(cluster, actor);
-        return;
+    int64_t wait_ns = cluster->plan->is_virtual ? boot_offset_ns(cluster, actor) : 0;
+    if (cluster->plan->is_virtual && reboots) {
+        host_power(actor, true);
+        int64_t boot_ns = variate_at(&cluster->scenario->boot_time, stream_next(&cluster->boots));
+        wait_ns = ns_later(wait_ns, MAX(boot_ns - cluster->boot_work_ns[actor], 0));
     }
-    host_power(actor, true);
     member->wanted = true;
-    int64_t boot_ns = variate_at(&cluster->scenario->boot_time, stream_next(&cluster->boots));
-    member->boots_ns = ns_later(member->started_ns, MAX(boot_ns - cluster->boot_work_ns[actor], 0));
+    member->boots_ns = ns_later(member->started_ns, wait_ns);
+    if (wait_ns == 0)
+        node_start(cluster, actor);
 }
 
 /* A node that ends during the scenario is a finding, and the run goes on without it. */

@@ -46,7 +46,8 @@ static void host_name(struct lan *lan, uint32_t host)
     g_snprintf(lan->address[host], sizeof lan->address[host], SUBNET "%u", host + 1);
 }
 
-/* With gso_max_segs 1, the bridge sees and loses single packets, as a wire does. */
+/* With gso_max_segs 1, the bridge sees and loses single packets, as a wire does. The route selects CUBIC, the
+ * congestion control of Linux's defaults and of the simulator, even if this machine prefers another one. */
 static bool host_create(struct lan *lan, uint32_t host)
 {
     if (unshare(CLONE_NEWNET) != 0)
@@ -55,7 +56,8 @@ static bool host_create(struct lan *lan, uint32_t host)
     host_name(lan, host);
     g_autofree char *script =
         g_strdup_printf("link add eth0 gso_max_segs 1 type veth peer name port%u netns /proc/1/fd/%d\n"
-                        "address add %s/24 dev eth0\nlink set lo up\nlink set eth0 up\n",
+                        "address add %s/24 dev eth0\nlink set lo up\nlink set eth0 up\n"
+                        "route replace " SUBNET "0/24 dev eth0 congctl cubic\n",
                         host, lan->spaces[LAN_HUB], lan->address[host]);
     bool created = script_run(lan, "ip", "-batch", script);
     lan_enter(lan, LAN_HUB);

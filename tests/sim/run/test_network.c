@@ -98,9 +98,10 @@ static void a_lost_packet_costs_retransmission_time_outs_that_double(void **stat
     for (uint64_t i = 1; i <= 8; i++) {
         int64_t late = when(run, "deliver web.1 -> n1", i) - (int64_t)(4 + i) * 1000 * S - 220 * US;
         unsigned lost = 0;
-        for (int64_t rto = 200 * MS + 400 * US; late > 0; lost++)
-            late -= lost == 0 ? rto : rto << (lost - 1); /* the first one is a tail loss probe */
-        assert_int_equal(late, 0);
+        int64_t timeouts = 0; /* the first retransmission is a tail loss probe */
+        for (; late > timeouts + timeouts / 6; lost++)
+            timeouts = lost == 0 ? 200 * MS : 2 * timeouts;
+        assert_true(late >= timeouts); /* the kernel rounds each timer up by at most an eighth */
         seen |= 1u << lost;
     }
     assert_true((seen & 1) != 0 && (seen & (seen - 1)) != 0); /* some frames arrived immediately and others did not */
