@@ -178,10 +178,6 @@ static void harm_answer(const struct subject *subject, struct json_object *test)
                    "In %.0f run%s, messages were lost without harm: their work was done or never wanted, or may-lose "
                    "permits the loss.",
                    permitted, plural_ending(permitted));
-    if (field_number(test, "runs_with.idle_after_wipe") > 0)
-        report_add(subject->report, BLOCK_ANSWER,
-                   "After the broker lost all its data, the program neither accepted nor finished jobs. If it creates "
-                   "its streams or tables only at the start, it then needs a restart.");
     double sigkill = field_number(test, "runs_with.sigkill");
     if (sigkill > 0)
         report_add(subject->report, BLOCK_ANSWER,
@@ -306,8 +302,14 @@ static void setting_answer(const struct subject *subject, struct json_object *te
     if (*only != '\0' && !test_is_replay(test))
         report_add(report, BLOCK_ANSWER, "Not tested: the failures other than %s, because of --only.", only);
     double ended = field_number(test, "search.ended_first");
-    for (guint i = 0; i < field_count(test, "failures"); i++)
-        ended += field_is(field_item(test, "failures", i), "outcome", "ended_first");
+    struct json_object *row;
+    for (guint i = 0; (row = field_item(test, "failures", i)) != NULL; i++) {
+        if (field(row, "skip_reason") != NULL)
+            report_add(report, BLOCK_ANSWER, "Not tested: the recovery in %s, because %s.", row_name(row),
+                       field_text(row, "skip_reason"));
+        else
+            ended += field_is(row, "outcome", "ended_first");
+    }
     if (ended > 0)
         report_add(
             report, BLOCK_ANSWER,
@@ -378,6 +380,8 @@ static void row_case(const struct subject *subject, struct json_object *row, boo
 {
     const struct test_run_row *kind = test_run_row_of(row);
     const char *message = kind->skipped != NULL ? kind->skipped : field_text(row, "problem");
+    if (field(row, "skip_reason") != NULL)
+        message = field_text(row, "skip_reason");
     const char *detail = is_repeated || field(row, "step") != NULL ? "description" : "queues";
     report_case(subject->report, field_is(row, "accepted", "true") ? OUTCOME_SKIPPED : kind->outcome, message, "%s%s%s",
                 field_text(row, "name"), field(row, detail) != NULL ? ", " : "", field_text(row, detail));

@@ -177,6 +177,13 @@ static bool job_has_copies(const struct test_setup *setup, const struct traits *
     return role_part_target(&setup->scenario->program, part).copy != 0;
 }
 
+/* Whether the run without faults shows that there are jobs left after a fault, which comes in its first third. */
+static bool sender_goes_on(const struct traits *traits)
+{
+    int64_t until_ns = traits->length_ns > 0 ? STREAM_NS : MIN(STREAM_NS, traits->seen_ns / 3 * 2);
+    return field_number(traits->answer, "survey.wanted") >= in_seconds(until_ns);
+}
+
 /* Without lines `want`, nothing says that a killed program still owed its unconfirmed message. */
 static const char *need_unmet(enum need need, const struct test_setup *setup, const struct traits *traits)
 {
@@ -235,9 +242,9 @@ static const char *need_unmet(enum need need, const struct test_setup *setup, co
     case NEEDS_REAL_JOBS: /* crashq's own broker never forgets a durable queue */
         if (g_strcmp0(setup->scenario->broker.name, "kafka") == 0 && setup->only->len == 0)
             return "--only with Kafka, because it can stall a correct consumer";
-        return setup->broker != NULL && field(traits->answer, "scorecard") != NULL
-                   ? NULL
-                   : "--broker, and a ledger with both 'want' and 'done'";
+        if (setup->broker == NULL || field(traits->answer, "scorecard") == NULL)
+            return "--broker, and a ledger with both 'want' and 'done'";
+        return sender_goes_on(traits) ? NULL : "a sender that keeps sending for a minute";
     case NEEDS_VIRTUAL_TIME:
         return traits->is_real ? "virtual time" : NULL;
     case NEEDS_SERVICE:

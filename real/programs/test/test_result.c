@@ -323,6 +323,8 @@ static char *summary_gap(const struct summary *summary)
         return g_strdup(
             "a fault missed its step of the job, because the program's timing differs from the run in "
             "which crashq aimed it. After a change of the program, aim again with 'crashq test --only NAME'");
+    if (summary->touched == 0 && field(summary->records->pdata[0], "skip_reason") != NULL)
+        return g_strdup("no run has tested the program's recovery");
     if (summary->touched == 0 && !(summary->needs_no_fault && summary->faulty == 0))
         return g_strdup("no fault reached the program. Let it work for some seconds");
     for (guint i = 0; i < untested->len; i++)
@@ -381,7 +383,7 @@ static void rows_json(struct json *json, const struct summary *summary)
         json_copy(json, "problem", field(field_item(record, "problems", 0), "text"));
         json_copy(json, "long_wait", field(field_item(record, "problems", 0), "long_wait"));
         json_bool(json, "accepted", finding != NULL && finding->outcome == OUTCOME_HELD);
-        members_copy(json, record, "back lost twice scorecard");
+        members_copy(json, record, "back lost twice scorecard skip_reason");
         g_autofree char *folder = cell_folder(record);
         if (folder != NULL) {
             json_string(json, "folder", field(record, "ended") != NULL ? folder : NULL); /* it was not tried */
@@ -434,7 +436,7 @@ static void others_json(struct json *json, const struct summary *summary)
 /* The runs in which the program did not fail, and the harm still occurred. `sigkill` counts failed runs too. */
 static void runs_with_json(struct json *json, const struct summary *summary)
 {
-    guint lost = 0, unexplained = 0, permitted = 0, twice = 0, sigkill = 0, idle = 0;
+    guint lost = 0, unexplained = 0, permitted = 0, twice = 0, sigkill = 0;
     for (guint run = 0; run < summary->records->len; run++) {
         struct json_object *record = summary->records->pdata[run];
         sigkill += field_is(record, "sigkill", "true");
@@ -445,7 +447,6 @@ static void runs_with_json(struct json *json, const struct summary *summary)
         unexplained += is_open && test_run_row_of(record)->outcome == OUTCOME_HELD;
         permitted += field_number(record, "permitted") > 0;
         twice += field_number(record, "twice") > 0;
-        idle += field_is(record, "idle_after_wipe", "true");
     }
     json_open(json, "runs_with", '{');
     json_unsigned(json, "lost", lost);
@@ -453,7 +454,6 @@ static void runs_with_json(struct json *json, const struct summary *summary)
     json_unsigned(json, "permitted_loss", permitted);
     json_unsigned(json, "twice", twice);
     json_unsigned(json, "sigkill", sigkill);
-    json_unsigned(json, "idle_after_wipe", idle);
     json_close(json, '}');
 }
 

@@ -54,8 +54,9 @@ const char *problems_outcome(const GArray *problems, const struct program_verdic
         return test_run_word(judgements_rank(problems)->outcome);
     if (has_faults && (!verdict->injected || verdict->symptoms[SYMPTOM_UNTOUCHED].count > 0))
         return TEST_RUN_UNTOUCHED;
-    return judgements_first(verdict->remarks, OUTCOME_UNTESTED) != NULL ? TEST_RUN_ENDED_FIRST
-                                                                        : test_run_word(OUTCOME_HELD);
+    if (verdict->skip_reason != NULL || judgements_first(verdict->remarks, OUTCOME_UNTESTED) != NULL)
+        return TEST_RUN_ENDED_FIRST;
+    return test_run_word(OUTCOME_HELD);
 }
 
 struct ranked {
@@ -157,6 +158,6 @@ void verdict_numbers_json(struct json *json, const struct program_verdict *verdi
     if (verdict->shape != NULL)
         return;
     json_unsigned(json, "lost", verdict->symptoms[SYMPTOM_BROKER].count);
-    json_bool(json, "idle_after_wipe", verdict->is_idle_after_wipe);
+    json_string(json, "skip_reason", verdict->skip_reason);
     json_bool(json, "blame_open", verdict->symptoms[SYMPTOM_BROKER].count > 0);
 }

@@ -61,6 +61,7 @@ struct scenario *real_trial_scenario_load(const char *file, const struct tree_no
 
 struct activity {
     int64_t settled_ns, worked_ns; /* the end of its start-up; its last line, or without a ledger its last message */
+    int64_t wanted_ns;             /* its last line `want` */
     uint64_t counts[SEEN_LINE + 1];
     uint32_t node; /* of its first connection */
 };
@@ -76,6 +77,8 @@ static struct activity activity_of(const struct observations *observed)
             activity.node = it->node;
         }
         listed_ns = it->kind == SEEN_LINE ? it->time_ns : listed_ns;
+        if (it->kind == SEEN_LINE && it->flags == SIGN_WANT)
+            activity.wanted_ns = it->time_ns;
         if ((it->kind == SEEN_SENT || it->kind == SEEN_RECEIVED) && it->value > HEARTBEAT_BYTES_MAX)
             moved_ns = it->time_ns;
     }
@@ -152,7 +155,7 @@ static void buffered_json(struct json *json, const GArray *sightings, int64_t fr
     json_number(json, "buffered", longest_ns > 0 ? in_seconds(wanted_ns) : NAN);
 }
 
-/* The members of survey.c that need no protocol, and four others. */
+/* The members of survey.c that need no protocol, and five others. */
 static void work_json(struct json *json, const struct run *run, const struct observations *observed,
                       const struct activity *activity)
 {
@@ -161,6 +164,7 @@ static void work_json(struct json *json, const struct run *run, const struct obs
     json_unsigned(json, "heartbeat", 0);
     json_unsigned(json, "events", run->transfers);
     json_decimal(json, "worked", activity->worked_ns, 9);
+    json_decimal(json, "wanted", activity->wanted_ns, 9);
     json_decimal(json, "settled", activity->settled_ns, 9);
     json_bool(json, "steady",
               program_is_steady(run, observed, activity) && !any_process_has_ended(observed, activity->settled_ns));

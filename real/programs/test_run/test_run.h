@@ -14,6 +14,7 @@
  *     key            failed, undecided: the same for runs with the same kind of problem
  *     problems       failed, undecided: sentences with their remedies, that of `key` first
  *     story, files   failed, undecided: see run_story.c; the result of `serve` by the names of its files, in base64
+ *     skip_reason    ended_first: what has ended first, unless it is the whole command
  *     struck         whether each fault has occurred
  *     fingerprint    of the run, and of the end of the command
  *     limits         the reasons for the real pace

@@ -75,6 +75,10 @@ static inline bool fault_hits_node(const struct seen_fault *fault, uint32_t node
 void progress_judge(const struct blackbox *blackbox);
 /* Reports that the worker has done nothing since its last line, although work is waiting. */
 void progress_worker_stopped(const struct blackbox *blackbox, enum outcome_kind weight);
+/* Reports that the sender of this job has accepted none since. */
+void progress_sender_stopped(const struct blackbox *blackbox, const struct tracked_job *last, enum outcome_kind weight);
+/* The process with the same role and name that has dialled last, or else this one. */
+uint32_t process_successor(const struct blackbox *blackbox, uint32_t process);
 
 /* blackbox_quiet.c */
 void quiet_period_judge(const struct blackbox *blackbox);

@@ -137,6 +137,7 @@ static void halt_add(const struct blackbox *blackbox, uint32_t process, bool con
     struct instance halt = instance_of(weight, time_ns, 0, process);
     if (blackbox->is_wiped && broker_has_responded_again(blackbox, process)) {
         halt.cause = CAUSE_NEEDS_SETUP;
+        halt.detail = consumes ? "the program accepts jobs, but finishes none" : "the program accepts no more jobs";
         symptom = SYMPTOM_QUEUE_MISSING;
     } else if (record->ended_ns != NS_NEVER) {
         halt.cause = record->status == 0 && !record->dismissed ? CAUSE_QUITS : CAUSE_UNKNOWN;
@@ -157,17 +158,26 @@ static void halt_add(const struct blackbox *blackbox, uint32_t process, bool con
     symptom_add(blackbox->verdict, symptom, halt);
 }
 
+uint32_t process_successor(const struct blackbox *blackbox, uint32_t process)
+{
+    const struct served_process *record = process_record(blackbox->verdict, process);
+    for (guint i = 0; i < blackbox->calls->len; i++) {
+        const struct served_process *other = process_record(blackbox->verdict, call_at(blackbox, i)->process);
+        if (other->part == record->part && g_strcmp0(other->name, record->name) == 0)
+            process = call_at(blackbox, i)->process;
+    }
+    return process;
+}
+
 /* After a restart, the successor of the worker is to blame. The worker of a pool has no connection of its own. */
 void progress_worker_stopped(const struct blackbox *blackbox, enum outcome_kind weight)
 {
-    const struct served_process *last = process_record(blackbox->verdict, blackbox->worker);
-    uint32_t worker = blackbox->worker;
-    for (guint i = 0; i < blackbox->calls->len; i++) {
-        const struct served_process *other = process_record(blackbox->verdict, call_at(blackbox, i)->process);
-        if (other->part == last->part && g_strcmp0(other->name, last->name) == 0)
-            worker = call_at(blackbox, i)->process;
-    }
-    halt_add(blackbox, worker, true, weight, blackbox->worked_ns);
+    halt_add(blackbox, process_successor(blackbox, blackbox->worker), true, weight, blackbox->worked_ns);
+}
+
+void progress_sender_stopped(const struct blackbox *blackbox, const struct tracked_job *last, enum outcome_kind weight)
+{
+    halt_add(blackbox, process_successor(blackbox, last->sender), false, weight, last->job.wanted_ns);
 }
 
 /* ---- rhythms ---- */

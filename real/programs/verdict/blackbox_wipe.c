@@ -1,8 +1,11 @@
 /* Judges the standard failure broker-empty, in which all nodes return without their data.
  *
- * The jobs are gone then, and so are any marks of finished ones, so no loss, duplicate or delay counts. A program that
- * creates its streams or tables only at the start rejects all later jobs, which its callers notice. That is a note.
- * Only a program that keeps accepting jobs, and finishes none of them, fails. */
+ * The jobs are gone then, and so are any marks of finished ones, so no loss, duplicate or delay counts. The program
+ * passes if it finishes new jobs, and fails if it does not, whichever of its processes is at fault. The run shows
+ * neither if the program had no more jobs, or if it may depend on a setup step that nothing runs again.
+ *
+ * A sender that rejects all jobs can be as silent as one that has none left. So failures.c plans this run only if the
+ * sender goes on in the run without faults. */
 #include "real/programs/verdict/blackbox.h"
 
 #define ACCEPTED_MIN 3 /* a sender may log a job or two before it blocks */
@@ -17,53 +20,110 @@ bool wipe_is_only_fault(const struct program_verdict *verdict)
            (uint32_t)__builtin_popcountll(outage_at(verdict, 0)->nodes) == scenario->node_count;
 }
 
-/* The jobs that were wanted after the nodes had returned, and that the worker has not passed. */
-struct open_jobs {
-    guint count;
-    int64_t first_ns, last_ns;
-    bool is_any_new_done; /* an older job from that time */
+/* The jobs that were wanted after the nodes had returned. */
+struct new_jobs {
+    int64_t done_ns; /* the last time at which one was finished; 0: never */
+    guint waiting;   /* those that the worker has not passed */
+    int64_t first_waiting_ns, last_waiting_ns;
 };
 
 /* Also sets the totals of the ledger. A job that the worker has passed may have met the wipe, so it does not wait. */
-static struct open_jobs open_jobs_find(struct program_verdict *verdict, int64_t returned_ns)
+static struct new_jobs new_jobs_find(struct program_verdict *verdict, int64_t returned_ns)
 {
-    struct open_jobs open = {0};
+    struct new_jobs jobs = {0};
     for (guint number = verdict->jobs->len; number-- > 1;) {
         struct job *job = job_at(verdict, number);
         bool is_new = job->is_wanted && job->wanted_ns >= returned_ns;
         verdict->ledger.wanted += job->is_wanted;
         verdict->ledger.done += job->done > 0;
-        open.is_any_new_done |= is_new && job->done > 0;
-        job->waits = is_new && !open.is_any_new_done;
+        if (is_new && job->done > 0)
+            jobs.done_ns = MAX(jobs.done_ns, job->done_ns);
+        job->waits = is_new && jobs.done_ns == 0;
         if (!job->waits)
             continue;
-        open.first_ns = job->wanted_ns;
-        open.last_ns = MAX(open.last_ns, job->wanted_ns);
-        open.count++;
+        jobs.first_waiting_ns = job->wanted_ns;
+        jobs.last_waiting_ns = MAX(jobs.last_waiting_ns, job->wanted_ns);
+        jobs.waiting++;
     }
-    return open;
+    return jobs;
 }
 
-/* Work during the patience proves nothing: a client can finish a job before it finds that its state is stale. */
+static bool process_has_finished_job(const struct blackbox *blackbox, uint32_t process)
+{
+    for (guint i = 0; i < blackbox->sightings->len; i++) {
+        const struct blackbox_event *seen = blackbox_event_at(blackbox, i);
+        if (seen->kind == SEEN_LINE && seen->flags >= SIGN_DONE && seen->process == process)
+            return true;
+    }
+    return false;
+}
+
+/* A process that has used the broker and ended before the wipe, is no worker, and is not run again. NULL: none. */
+static const struct served_process *setup_step_find(const struct blackbox *blackbox, int64_t wiped_ns)
+{
+    for (guint i = 0; i < blackbox->calls->len; i++) {
+        const struct call *call = call_at(blackbox, i);
+        const struct served_process *step = process_record(blackbox->verdict, call->process);
+        if (call->received_ns != 0 && step->ended_ns < wiped_ns && !process_has_finished_job(blackbox, call->process) &&
+            process_record(blackbox->verdict, process_successor(blackbox, call->process))->started_ns < wiped_ns)
+            return step;
+    }
+    return NULL;
+}
+
+/* The last job of a sender that the wipe has interrupted, and that has not ended with success since. NULL: none. */
+static const struct tracked_job *interrupted_job_find(const struct blackbox *blackbox, int64_t wiped_ns)
+{
+    const struct program_verdict *verdict = blackbox->verdict;
+    for (guint number = verdict->jobs->len; number-- > 1;) {
+        const struct tracked_job *tracked = tracked_job_at(blackbox, number);
+        if (!tracked->job.is_wanted || tracked->job.wanted_ns + patience_ns(verdict) < wiped_ns)
+            continue;
+        const struct served_process *sender = process_record(verdict, process_successor(blackbox, tracked->sender));
+        if (sender->ended_ns == NS_NEVER || sender->status != 0)
+            return tracked;
+    }
+    return NULL;
+}
+
+/* Work during the patience proves little: a client can finish a job before it finds that its state is stale. A worker
+ * that still finishes old jobs from its memory gets more time. */
 void wipe_judge(const struct blackbox *blackbox)
 {
     struct program_verdict *verdict = blackbox->verdict;
     const struct seen_fault *wipe = outage_at(verdict, 0);
-    struct open_jobs open = open_jobs_find(verdict, wipe->ended_ns);
+    struct new_jobs jobs = new_jobs_find(verdict, wipe->ended_ns);
     int64_t due_ns = wipe->booting == 0 ? ns_later(wipe->served_ns, patience_ns(verdict)) : NS_NEVER;
+    bool keeps_accepting = jobs.waiting >= ACCEPTED_MIN && jobs.last_waiting_ns > due_ns;
     jobs_judge(verdict);
     memset(verdict->symptoms, 0, sizeof verdict->symptoms);
     verdict->is_exit_permitted = true;
-    if (blackbox->worked_ns > due_ns)
+    if (jobs.done_ns > (keeps_accepting ? due_ns : 0))
         return;
-    bool is_overdue = MAX(due_ns, open.first_ns + patience_ns(verdict)) <= verdict->end->time_ns;
-    bool keeps_accepting = open.count >= ACCEPTED_MIN && open.last_ns > due_ns;
-    bool is_too_soon = !is_overdue && verdict->end->how != GUEST_EXITED && !open.is_any_new_done;
+
+    const struct served_process *step = setup_step_find(blackbox, wipe->began_ns);
+    if (step != NULL) {
+        verdict->skip_reason = verdict_keep(
+            verdict, g_strdup_printf("the work did not resume, but it may need the setup step '%s', which ran only "
+                                     "before the broker lost its data",
+                                     step->name != NULL ? step->name : "?"));
+        return;
+    }
+    if (verdict->end->how == GUEST_EXITED)
+        verdict_end_judge(verdict, true);
+    if (verdict->symptoms[SYMPTOM_QUIT].count > 0)
+        return;
+    const struct tracked_job *interrupted = interrupted_job_find(blackbox, wipe->began_ns);
+    if (!keeps_accepting && interrupted == NULL) {
+        verdict->skip_reason = "the sender had ended, or had no more jobs, once the broker was empty";
+        return;
+    }
+    processes_judge(verdict);
+    due_ns = MAX(due_ns, MAX(jobs.first_waiting_ns, blackbox->worked_ns) + patience_ns(verdict));
+    bool is_certain = due_ns <= verdict->end->time_ns && ledger_is_sound(&verdict->ledger);
+    enum outcome_kind weight = is_certain ? OUTCOME_FAILED : OUTCOME_UNTESTED;
     if (keeps_accepting)
-        processes_judge(verdict);
-    if (keeps_accepting || is_too_soon)
-        progress_worker_stopped(blackbox,
-                                is_overdue && ledger_is_sound(&verdict->ledger) ? OUTCOME_FAILED : OUTCOME_UNTESTED);
+        progress_worker_stopped(blackbox, weight);
     else
-        verdict->is_idle_after_wipe = !open.is_any_new_done;
+        progress_sender_stopped(blackbox, interrupted, weight);
 }

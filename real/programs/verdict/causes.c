@@ -100,12 +100,11 @@ const struct cause_row cause_rows[CAUSES] = {
          "Let the worker look for unfinished jobs on a timer, also while its queue is empty." LIBRARY,
          "job stayed unfinished while its queue was quiet",
          "jobs stayed unfinished while their queue was quiet"},
-    [CAUSE_NEEDS_SETUP] =
-        {.mistake = "resubscribe",
-         "The program keeps accepting jobs. Create its groups, queues and subscriptions again when "
-         "they are missing, and not only at the start. Or exit, and let a process manager restart it.",
-         "worker stopped for good when the broker lost its data",
-         "workers stopped for good when the broker lost its data"},
+    [CAUSE_NEEDS_SETUP] = {.mistake = "resubscribe",
+                           "Create its streams, tables, groups and subscriptions again when they are missing, and not "
+                           "only at the start. Or exit, and let the role's 'manager' restart it.",
+                           "process stopped working for good when the broker lost its data",
+                           "processes stopped working for good when the broker lost its data"},
     [CAUSE_STAYS_LATE] = {.mistake = "stays late",
                           "A timer seems to wake the worker, instead of the broker. Subscribe or listen again on each "
                           "new connection, and reset any backoff. To permit such delays, set program.max-delay.",

@@ -131,8 +131,8 @@ struct program_verdict {
     bool injected;             /* a fault has begun */
     bool left_down;            /* ... has ended the program, and it has not been started again */
     bool had_no_time;          /* the command has succeeded during a fault, or a moment after the last one */
-    bool is_idle_after_wipe;   /* all nodes have lost their data, and it has since accepted and finished no work */
     bool is_exit_permitted;    /* an error status of the command is no finding */
+    const char *skip_reason;   /* why the run shows neither a recovery nor a bug, however long it lasts; or NULL */
     GArray *remarks;        /* struct judgement, after verdict_end(). A key is that of a symptom, or REMARK_OF_STATUS */
     struct message example; /* of the first remark that has failed; sequence 0: none */
     struct follow *follow;  /* until verdict_end() */

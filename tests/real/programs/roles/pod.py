@@ -1,4 +1,7 @@
-"""Runs a Redis stream worker that is named after $HOSTNAME, and recovers only its own pending jobs. Usage: pod.py work|send"""
+"""Runs a Redis stream worker that is named after $HOSTNAME. Usage: pod.py work|fixed|send
+
+'work' recovers only its own pending jobs, and 'fixed' also those of other names.
+"""
 
 import os
 import signal
@@ -8,21 +11,34 @@ import uuid
 
 import redis
 
-server = redis.Redis(decode_responses=True)
-while sys.argv[1] == "send":
+mode, server = sys.argv[1], redis.Redis(decode_responses=True)
+
+
+def send() -> None:
     time.sleep(2)
     name = uuid.uuid4().hex[:8]
     server.xadd("jobs", {"name": name})
     print("sent", name, flush=True)
-signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-try:
-    server.xgroup_create("jobs", "all", "0", mkstream=True)
-except redis.ResponseError:
-    pass
-while True:
+
+
+def work(consumer: str) -> None:
+    if mode == "fixed":
+        server.xautoclaim("jobs", "all", consumer, 10_000, justid=True)
     for start in "0", ">":
-        for _, entries in server.xreadgroup("all", os.environ["HOSTNAME"], {"jobs": start}, count=1, block=4000):
+        for _, entries in server.xreadgroup("all", consumer, {"jobs": start}, count=1, block=4000):
             for entry, job in entries:
                 time.sleep(0.2)
                 print("got", job["name"], flush=True)
                 server.xack("jobs", "all", entry)
+
+
+if mode != "send":
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+while True:
+    try:
+        send() if mode == "send" else work(os.environ["HOSTNAME"])
+    except redis.RedisError as error:
+        if "NOGROUP" in str(error):
+            server.xgroup_create("jobs", "all", "0", mkstream=True)
+        else:
+            time.sleep(1)

@@ -113,12 +113,53 @@ def test_a_worker_must_listen_again_unless_it_always_polls(crashq: Crashq, worke
     assert [finding["key"] for finding in test["findings"]] == findings
 
 
-@pytest.mark.parametrize(("worker", "sender", "findings", "idle"), [("bug", "send", ["queue_not_found"], 0), ("fixed", "send", [], 0), ("bug", "careful", [], 1)])
-def test_an_empty_broker_fails_only_a_program_that_accepts_jobs_in_vain(crashq: Crashq, worker: str, sender: str, findings: list[str], idle: int) -> None:
-    test = run(crashq, "broker-empty", *REDIS, *commands(python("group", worker), python("group", sender)), status=len(findings))
-    assert [finding["key"] for finding in test["findings"]] == findings
-    assert (test["failures"][0]["scorecard"]["lost"], test["runs_with"]["idle_after_wipe"]) == (0, idle)
-    assert ("needs a restart" in test["output"]) == bool(idle)
+@pytest.mark.parametrize("case", ["pod", "lease", "listen"])
+def test_a_fixed_program_passes_all_standard_failures(crashq: Crashq, case: str) -> None:
+    arguments = {
+        "pod": [*REDIS, pod(crashq, {"command": " ".join(python("pod", "fixed")), "host-name": "per-pod"}, "pod")],
+        "lease": [*WITH_POSTGRES, "--ledger", r"once=paid (\S+)", *commands(*[python("lease", role) for role in ("fixed", "fixed", "send")])],
+        "listen": [*WITH_POSTGRES, *commands(python("listen", "fixed"), python("listen", "send"))],
+    }[case]
+    crashq("test", "--runs", 1, "--jobs", 1, "--out", "result", *arguments, status=0)
+    held = {row["name"] for row in crashq.result("result")["test"]["failures"] if row["outcome"] == "held"}
+    assert {"broker-empty", "disconnect", "deployment"} <= held and ("copy-freezes" in held) == (case == "lease")
+
+
+def wipe(crashq: Crashq, *modes: str, status: int) -> Any:
+    return run(crashq, "broker-empty", *REDIS, *commands(*[python("group", mode) for mode in modes]), status=status)
+
+
+@pytest.mark.parametrize(("sender", "role"), [("send", "bug"), ("careful", "careful")])
+def test_an_empty_broker_fails_a_program_that_never_works_again(crashq: Crashq, sender: str, role: str) -> None:
+    test = wipe(crashq, "bug", sender, status=1)
+    assert [finding["names"] for finding in test["findings"]] == [[f"queue_not_found of {role}"]]
+
+
+@pytest.mark.parametrize("modes", [("fixed", "send"), ("fixed", "careful")], ids="-".join)
+def test_an_empty_broker_passes_a_program_that_recovers(crashq: Crashq, modes: tuple[str, ...]) -> None:
+    (row,) = wipe(crashq, *modes, status=0)["failures"]
+    assert (row["outcome"], row["scorecard"]["lost"], row["skip_reason"]) == ("held", 0, None)
+
+
+@pytest.mark.parametrize(("modes", "reason"), [(("create", "guest", "send"), "group.py create"), (("create", "guest", "careful"), "group.py create"),
+                                               (("fixed", "quits"), "sender had ended")], ids=["setup", "setup-careful", "quits"])
+def test_an_empty_broker_is_not_tested_if_a_process_has_ended_first(crashq: Crashq, modes: tuple[str, ...], reason: str) -> None:
+    test = wipe(crashq, *modes, status=3)
+    (row,) = test["failures"]
+    assert row["outcome"] == "ended_first" and reason in row["skip_reason"]
+    assert row["skip_reason"] in test["output"] and "Let it work" not in test["output"]
+
+
+def test_a_pass_does_not_count_an_empty_broker_that_needs_a_setup_step(crashq: Crashq) -> None:
+    worker = ["sh", "-c", f"{' '.join(python('group', 'create'))} && exec {' '.join(python('group', 'guest'))}"]
+    test = run(crashq, "disconnect,broker-empty", *REDIS, *commands(worker, python("group", "send")), status=0)
+    assert [row["outcome"] for row in test["failures"]] == ["held", "ended_first"]
+    assert "in 1 run of" in " ".join(test["output"].split())
+
+
+def test_an_empty_broker_needs_a_sender_that_goes_on(crashq: Crashq) -> None:
+    done = crashq("test", "--only", "broker-empty", *REDIS, *commands(python("group", "fixed"), python("group", "few")), status=2)
+    assert "keeps sending" in done.stderr
 
 
 def test_the_progress_line_counts_the_reruns_of_a_finding(crashq: Crashq) -> None:

@@ -42,6 +42,12 @@ struct tale {
     int64_t behind_ms;      /* it finishes each job after the fault so much later */
     bool wipes;             /* the fault deletes the data of all nodes */
     bool own_fault;         /* the user's scenario does that, and not the standard failure */
+    int64_t sender_ends_ms; /* the sender exits at this time */
+    uint32_t sender_status;
+    uint32_t last_sent;      /* the sender has no messages after this one */
+    const char *helper;      /* the name of a process of the worker's role that uses the broker, and ends after 50 ms */
+    int64_t helper_again_ms; /* it runs again at this time */
+    bool helper_works;       /* it finishes the first job */
     /* From tale_judge() */
     GArray *sightings, *processes;
     GPtrArray *work;
@@ -112,6 +118,8 @@ static void message_tell(const struct tale *tale, uint32_t number)
     }
     if (number > LAST && (tale->sender_hangs || tale->sender_finishes))
         return;
+    if (tale->last_sent != 0 && number > tale->last_sent)
+        return;
     see(tale, ms, SEEN_SENT, SENDER, offset + SENDER);
     if (number == LAST && tale->sender_hangs)
         return;
@@ -141,6 +149,17 @@ static void message_tell(const struct tale *tale, uint32_t number)
         note(tale, ms + 4, WORKER, SIGN_DONE, number);
     if (number == tale->twice)
         note(tale, BACK_MS + 10, WORKER, SIGN_ONCE, number);
+}
+
+static void helper_tell(const struct tale *tale, int64_t ms)
+{
+    struct served_process record = {
+        .name = g_strdup(tale->helper), .part = WORKER, .started_ns = MS(ms), .ended_ns = MS(ms + 50)};
+    g_array_append_val(tale->processes, record);
+    log_on(tale, ms, tale->processes->len, 100 + tale->processes->len);
+    see(tale, ms + 40, SEEN_CLOSED, tale->processes->len, 100 + tale->processes->len);
+    if (tale->helper_works)
+        note(tale, ms + 30, tale->processes->len, SIGN_DONE, 1);
 }
 
 static gint time_compare(gconstpointer one, gconstpointer other)
@@ -181,9 +200,17 @@ static void tale_judge(struct tale *tale)
             record.status = MAX(tale->status, 1);
             record.error = g_strdup(tale->error);
         }
+        if (process == SENDER && tale->sender_ends_ms != 0) {
+            record.ended_ns = MS(tale->sender_ends_ms);
+            record.status = tale->sender_status;
+        }
         g_array_append_val(tale->processes, record);
         log_on(tale, 10, process, process);
     }
+    if (tale->helper != NULL)
+        helper_tell(tale, 1);
+    if (tale->helper_again_ms != 0)
+        helper_tell(tale, tale->helper_again_ms);
     fault_tell(tale);
     for (uint32_t number = 1; number < tale->end.time_ns / MS(GAP_MS); number++)
         message_tell(tale, number);
@@ -470,23 +497,86 @@ static void a_wipe_in_the_users_own_scenario_reports_the_lost_jobs(void **state)
     assert_true(tale_score(tale).lost > 0);
 }
 
-static void after_a_wipe_only_accepting_jobs_without_finishing_any_fails(void **state)
+/* The run has no finding, and these words say why it is no pass either. NULL: it is a pass. */
+static void wipe_is_skipped(struct tale tale, const char *words)
+{
+    tale_ends(tale, OUTCOME_HELD, "");
+    tale_judge(&tale);
+    if (words == NULL)
+        assert_null(tale.verdict->skip_reason);
+    else
+        assert_true(tale.verdict->skip_reason != NULL && strstr(tale.verdict->skip_reason, words) != NULL);
+    tale_clear(&tale);
+}
+
+static void a_program_that_finishes_new_jobs_survives_a_wipe(void **state)
 {
     (void)state;
     struct tale tale = {.fault = CRASH, .wipes = true, .lost = LAST - 2, .more_lost = 100, .twice = 1};
-    tale_ends(tale, OUTCOME_HELD, "");
+    wipe_is_skipped(tale, NULL);
     assert_int_equal(tale_score(tale).lost, 0);
-    tale_ends((struct tale){.fault = CRASH, .wipes = true, .lost = LAST + 10, .more_lost = 1000}, OUTCOME_FAILED,
-              "stopped for good");
-    tale.worker = FORGETS;
-    tale_ends(tale, OUTCOME_FAILED, "stopped for good when the broker lost its data");
-    tale.worker = NEVER_DIALS;
+    tale.helper = "create";
+    wipe_is_skipped(tale, NULL);
+    wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .last_sent = LAST + 10}, NULL);
+}
+
+static void a_worker_that_finishes_no_new_jobs_after_a_wipe_fails(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .wipes = true, .lost = LAST + 10, .more_lost = 1000};
+    tale_ends(tale, OUTCOME_FAILED, "role worker); the program accepts jobs, but finishes none");
+    tale = (struct tale){.fault = CRASH, .wipes = true, .worker = NEVER_DIALS};
     tale_ends(tale, OUTCOME_FAILED, "It does not connect again");
-    tale.sender_hangs = true;
-    tale_judge(&tale);
-    assert_true(tale.verdict->is_idle_after_wipe);
-    assert_int_equal(judgements_rank(tale.verdict->remarks)->outcome, OUTCOME_HELD);
-    tale_clear(&tale);
+    tale.dies_ms = BACK_MS;
+    tale_ends(tale, OUTCOME_FAILED, "'worker' died");
+}
+
+static void an_old_job_is_no_recovery_from_a_wipe(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .wipes = true, .worker = FORGETS, .late = LAST, .late_ms = 60000};
+    tale_ends(tale, OUTCOME_FAILED, "finishes none");
+    tale.late_ms = END_MS - 1000;
+    tale_ends(tale, OUTCOME_UNTESTED, "finishes none");
+}
+
+static void a_sender_that_accepts_no_jobs_after_a_wipe_fails(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .wipes = true, .sender_hangs = true};
+    tale_ends(tale, OUTCOME_FAILED, "role sender); the program accepts no more jobs");
+    tale.settings = "patience: 2m";
+    tale_ends(tale, OUTCOME_UNTESTED, "accepts no more jobs");
+    tale =
+        (struct tale){.fault = CRASH, .wipes = true, .sender_hangs = true, .sender_ends_ms = 7000, .sender_status = 1};
+    tale_ends(tale, OUTCOME_FAILED, "'sender' died");
+}
+
+static void a_wipe_shows_nothing_without_more_jobs(void **state)
+{
+    (void)state;
+    wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .last_sent = LAST, .sender_ends_ms = 7000}, "no more");
+    wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .last_sent = 5, .settings = "patience: 2s"},
+                    "no more");
+}
+
+static void a_wipe_shows_nothing_without_the_setup_step(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .wipes = true, .sender_hangs = true, .helper = "create"};
+    wipe_is_skipped(tale, "setup step 'create'");
+    tale = (struct tale){.fault = CRASH, .wipes = true, .worker = FORGETS, .helper = "worker"};
+    wipe_is_skipped(tale, "setup step 'worker'");
+}
+
+static void a_step_that_runs_again_or_finishes_jobs_is_part_of_the_program(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .wipes = true, .worker = FORGETS, .helper = "child", .helper_again_ms = 9000};
+    tale_ends(tale, OUTCOME_FAILED, "finishes none");
+    tale.helper_again_ms = 0;
+    tale.helper_works = true;
+    tale_ends(tale, OUTCOME_FAILED, "finishes none");
 }
 
 static void work_must_not_stand_still_for_minutes_while_the_other_nodes_serve(void **state)
@@ -571,7 +661,13 @@ int main(void)
         cmocka_unit_test(a_worker_without_spare_capacity_may_stay_behind),
         cmocka_unit_test(a_worker_that_always_polls_is_not_late),
         cmocka_unit_test(a_wipe_in_the_users_own_scenario_reports_the_lost_jobs),
-        cmocka_unit_test(after_a_wipe_only_accepting_jobs_without_finishing_any_fails),
+        cmocka_unit_test(a_program_that_finishes_new_jobs_survives_a_wipe),
+        cmocka_unit_test(a_worker_that_finishes_no_new_jobs_after_a_wipe_fails),
+        cmocka_unit_test(an_old_job_is_no_recovery_from_a_wipe),
+        cmocka_unit_test(a_sender_that_accepts_no_jobs_after_a_wipe_fails),
+        cmocka_unit_test(a_wipe_shows_nothing_without_more_jobs),
+        cmocka_unit_test(a_wipe_shows_nothing_without_the_setup_step),
+        cmocka_unit_test(a_step_that_runs_again_or_finishes_jobs_is_part_of_the_program),
         cmocka_unit_test(work_must_not_stand_still_for_minutes_while_the_other_nodes_serve),
         cmocka_unit_test(a_limit_does_not_count_the_time_in_which_the_program_is_stopped),
         cmocka_unit_test(a_sender_that_is_blocked_delays_the_work),

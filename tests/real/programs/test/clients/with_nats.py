@@ -1,6 +1,6 @@
 """A sender and a worker for NATS JetStream in one process. The argument names a mistake, or a part that runs alone.
 
-good           retries each publish, acknowledges after the work, and reconnects for ever
+good           retries each publish, acknowledges after the work, reconnects for ever, and creates a missing stream again
 no-retry       reports a job as sent although its publish has failed
 early-ack      acknowledges a job before its work
 no-reconnect   gives up its first connection, and then waits for nothing
@@ -14,6 +14,7 @@ import uuid
 
 import nats
 from nats.js.api import ConsumerConfig
+from nats.js.errors import NoStreamResponseError
 
 mode = sys.argv[1]
 
@@ -23,15 +24,25 @@ def note(word, job):
         ledger.write(f"{word} {job}\n")
 
 
+async def declare(stream):
+    await stream.add_stream(name="jobs", subjects=["jobs"], num_replicas=len(os.environ["NATS_URLS"].split(",")))
+    await stream.add_consumer("jobs", ConsumerConfig(durable_name="workers", ack_wait=5))
+
+
 async def send(stream):
+    is_missing = False
     while True:
         job = uuid.uuid4().hex[:8]
         while True:
             try:
+                if is_missing:
+                    await declare(stream)
+                    is_missing = False
                 await stream.publish("jobs", job.encode(), timeout=2, headers={"Nats-Msg-Id": job})
                 break
             except (nats.errors.Error, asyncio.TimeoutError) as error:
                 print("publish failed:", type(error).__name__)
+                is_missing |= isinstance(error, NoStreamResponseError)
                 if mode == "no-retry":
                     break
                 await asyncio.sleep(1)
@@ -65,7 +76,7 @@ async def main():
                                     ping_interval=5, error_cb=complain)
     stream = connection.jetstream()
     if mode != "guest":
-        await stream.add_stream(name="jobs", subjects=["jobs"], num_replicas=len(os.environ["NATS_URLS"].split(",")))
+        await declare(stream)
     subscription = await stream.pull_subscribe("jobs", "workers", config=ConsumerConfig(ack_wait=5))
     await asyncio.gather(work(subscription), *([] if mode in ("worker", "guest") else [send(stream)]))
 
