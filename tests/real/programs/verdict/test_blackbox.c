@@ -48,6 +48,11 @@ struct tale {
     const char *helper;      /* the name of a process of the worker's role that uses the broker, and ends after 50 ms */
     int64_t helper_again_ms; /* it runs again at this time */
     bool helper_works;       /* it finishes the first job */
+    uint32_t sends_every;    /* after the fault, the sender sends only one in so many messages */
+    bool slows_disk;         /* the scenario also has a fault that slows a disk */
+    bool buffers;            /* the worker buffers its output */
+    int64_t exits_ms;        /* the command exits at this time */
+    uint32_t exit_status;
     /* From tale_judge() */
     GArray *sightings, *processes;
     GPtrArray *work;
@@ -118,6 +123,8 @@ static void message_tell(const struct tale *tale, uint32_t number)
     }
     if (number > LAST && (tale->sender_hangs || tale->sender_finishes))
         return;
+    if (number > LAST && tale->sends_every != 0 && number % tale->sends_every != 0)
+        return;
     if (tale->last_sent != 0 && number > tale->last_sent)
         return;
     see(tale, ms, SEEN_SENT, SENDER, offset + SENDER);
@@ -176,7 +183,8 @@ static void tale_judge(struct tale *tale)
     g_autofree char *yaml = g_strdup_printf(
         "{cluster: {nodes: 3}, program: {roles: {sender: {}, worker: {}}, %s}, %s}",
         tale->settings != NULL ? tale->settings : "",
-        !tale->wipes      ? ""
+        tale->slows_disk  ? "faults: [{at: 1s, slow-disk: n1, factor: 10, for: 1h}]"
+        : !tale->wipes    ? ""
         : tale->own_fault ? "faults: [{at: 5s, kill: all, disk: wipe, restart: 1s}]"
                           : "faults: [{name: broker-empty, at: 5s, kill: all, disk: wipe, restart: 1s}]");
     tale->scenario = scenario_served(yaml);
@@ -187,9 +195,12 @@ static void tale_judge(struct tale *tale)
                                    .time_ns = MS(END_MS + tale->idle_ms + (tale->quiet ? tale->fault_ms : 0))};
     if (tale->skips_and_ends)
         tale->end = (struct guest_end){.how = GUEST_EXITED, .time_ns = MS(8000)};
+    if (tale->exits_ms != 0)
+        tale->end = (struct guest_end){.how = GUEST_EXITED, .time_ns = MS(tale->exits_ms), .status = tale->exit_status};
     for (uint32_t process = SENDER; process <= WORKER; process++) {
         struct served_process record = {.name = g_strdup(process == SENDER ? "sender" : "worker"),
                                         .part = process,
+                                        .buffers = process == WORKER && tale->buffers,
                                         .ended_ns = tale->skips_and_ends ? tale->end.time_ns : NS_NEVER};
         if (process == WORKER && tale->keeps_failing) {
             record.error = g_strdup("ReadOnlyError");
@@ -477,6 +488,21 @@ static void a_delay_must_return_to_normal(void **state)
     tale_ends((struct tale){.fault = RESET, .poll_ms = 15000, .polls_until_ms = 90000}, OUTCOME_HELD, "");
 }
 
+static void a_pause_counts_only_beyond_the_usual_delay_and_while_jobs_wait(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = RESET, .poll_ms = 10300}, OUTCOME_HELD, "");
+    tale_ends((struct tale){.fault = RESET, .poll_ms = 10900}, OUTCOME_FAILED, "never returned to normal");
+    tale_ends((struct tale){.fault = RESET, .sends_every = 75}, OUTCOME_HELD, "");
+    tale_ends((struct tale){.fault = RESET, .poll_ms = 15000, .slows_disk = true}, OUTCOME_HELD, "");
+}
+
+static void a_single_pause_in_a_long_run_is_no_lasting_delay(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = RESET, .idle_ms = 100000, .poll_ms = 50000}, OUTCOME_HELD, "");
+}
+
 static void a_worker_without_spare_capacity_may_stay_behind(void **state)
 {
     (void)state;
@@ -518,6 +544,8 @@ static void a_program_that_finishes_new_jobs_survives_a_wipe(void **state)
     tale.helper = "create";
     wipe_is_skipped(tale, NULL);
     wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .last_sent = LAST + 10}, NULL);
+    wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .lost = 80, .more_lost = 1, .last_sent = 81}, NULL);
+    wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .exits_ms = 60000, .exit_status = 1}, NULL);
 }
 
 static void a_worker_that_finishes_no_new_jobs_after_a_wipe_fails(void **state)
@@ -525,6 +553,8 @@ static void a_worker_that_finishes_no_new_jobs_after_a_wipe_fails(void **state)
     (void)state;
     struct tale tale = {.fault = CRASH, .wipes = true, .lost = LAST + 10, .more_lost = 1000};
     tale_ends(tale, OUTCOME_FAILED, "role worker); the program accepts jobs, but finishes none");
+    tale.buffers = true;
+    tale_ends(tale, OUTCOME_UNTESTED, "");
     tale = (struct tale){.fault = CRASH, .wipes = true, .worker = NEVER_DIALS};
     tale_ends(tale, OUTCOME_FAILED, "It does not connect again");
     tale.dies_ms = BACK_MS;
@@ -550,11 +580,17 @@ static void a_sender_that_accepts_no_jobs_after_a_wipe_fails(void **state)
     tale =
         (struct tale){.fault = CRASH, .wipes = true, .sender_hangs = true, .sender_ends_ms = 7000, .sender_status = 1};
     tale_ends(tale, OUTCOME_FAILED, "'sender' died");
+    tale.sender_status = 0;
+    tale.exits_ms = 7000;
+    tale.settings = "min-length: 50s";
+    tale_ends(tale, OUTCOME_FAILED, "gave up");
 }
 
 static void a_wipe_shows_nothing_without_more_jobs(void **state)
 {
     (void)state;
+    struct tale tale = {.fault = CRASH, .wipes = true, .worker = FORGETS, .last_sent = 45, .sender_ends_ms = 10000};
+    wipe_is_skipped(tale, "no more");
     wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .last_sent = LAST, .sender_ends_ms = 7000}, "no more");
     wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .last_sent = 5, .settings = "patience: 2s"},
                     "no more");
@@ -658,6 +694,8 @@ int main(void)
         cmocka_unit_test(a_job_is_lost_at_once_if_its_sender_has_ended_without_an_answer),
         cmocka_unit_test(a_worker_that_polls_has_returned),
         cmocka_unit_test(a_delay_must_return_to_normal),
+        cmocka_unit_test(a_pause_counts_only_beyond_the_usual_delay_and_while_jobs_wait),
+        cmocka_unit_test(a_single_pause_in_a_long_run_is_no_lasting_delay),
         cmocka_unit_test(a_worker_without_spare_capacity_may_stay_behind),
         cmocka_unit_test(a_worker_that_always_polls_is_not_late),
         cmocka_unit_test(a_wipe_in_the_users_own_scenario_reports_the_lost_jobs),
