@@ -87,7 +87,7 @@ static void entry_examine(void *context, uint64_t sequence, struct ledger_entry 
         return;
     uint32_t holder = entry->consumer - recorder->nodes;
     const struct scenario_consumer *consumer = holder < recorder->clients ? recorder->producers[holder].consumes : NULL;
-    if (consumer != NULL && consumer->auto_ack)
+    if ((consumer != NULL && consumer->auto_ack) || entry->sent_away)
         return; /* the broker was meant to delete it */
     struct message message = {.producer = recorder->nodes + search->record->client,
                               .sequence = sequence,
@@ -119,6 +119,10 @@ void forgotten_breach(struct recorder *recorder, const struct history_event *eve
     /* Dead letters that vanish have a measure of their own. */
     if (!is_plain_queue(recorder->scenario, named->route) || named->sequence == 0 || message_deaths(named) > 0)
         return;
+    uint32_t observer = event->observation->actor - recorder->nodes;
+    if (recorder->scenario->queues[named->route].consumer_type == CONSUMER_PUSH && observer < recorder->clients &&
+        recorder->producers[observer].consumes != NULL && recorder->producers[observer].consumes->auto_ack)
+        return; /* deliveries have not arrived, and the broker was meant to delete them */
     if (recorder->forgotten == NULL)
         recorder->forgotten = forgotten_new();
     struct forgotten *forgotten = recorder->forgotten;

@@ -6,12 +6,15 @@
 #include "analysis/measures/dead_letters.h"
 #include "analysis/measures/drain_time.h"
 #include "analysis/measures/measures_parts.h"
+#include "models/contract/observed_host.h"
 
 /* A follower that is down still has the messages that its leader has removed since. */
 bool holdings_keep(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry)
 {
     bool passive = queue < scenario_queue_total(recorder->scenario) &&
                    recorder->scenario->queues[queue].replication == REPLICATION_PASSIVE;
+    if (entry->sent_away)
+        return false;
     if (!passive || recorder->watches[queue].epoch == 0)
         return entry->held_by != 0;
     const struct queue_watch *watch = &recorder->watches[queue];
@@ -33,6 +36,10 @@ void holdings_add(struct recorder *recorder, const struct observation *seen)
     node_set node = node_bit(seen->actor);
     if (entry == NULL)
         return;
+    if (seen->kind == OBSERVE_SENT_AWAY) {
+        entry->sent_away = true;
+        return;
+    }
     struct ledger_hold *hold = &entry->hold[seen->actor];
     if ((entry->held_by & node) == 0 || hold->position == 0 || (seen->position != 0 && seen->position < hold->position))
         hold->position = seen->position;

@@ -42,6 +42,7 @@ struct ledger_entry {
                                 * the queue has taken it back, delays_orphaned_ns() */
     uint16_t consumer;         /* the actor that has it and has not processed it; 0: none */
     uint16_t flags;            /* enum ledger_flag; 0: no such message */
+    bool sent_away;            /* see OBSERVE_SENT_AWAY */
     node_set held_by;          /* bit per node that has it in its queue or on its surviving disk */
     struct ledger_hold hold[]; /* by node */
 };

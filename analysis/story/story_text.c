@@ -213,6 +213,8 @@ static void put_loss(GString *text, const struct world_shape *shape, const struc
         g_string_append(text, ": the queue offered it only with a damaged body");
     if ((event->value & LOST_WITH_QUEUE) != 0)
         g_string_append(text, ": not processed, and the queue no longer existed at the end");
+    if ((event->value & LOST_SENT_AWAY) != 0)
+        g_string_append(text, ": it was pushed to a worker behind a silent node, and needs no acknowledgement");
     if ((event->value & LOST_NEVER_STORED) != 0)
         g_string_append(text, ": no node has stored it");
     if (event->holders == 0)

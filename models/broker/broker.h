@@ -54,6 +54,7 @@ void broker_canonical(const struct node *node, const struct anchor *anchors, int
 void broker_verify(const struct node *node, struct node *scratch, uint64_t block_bytes);
 
 struct queue_view broker_queue_view(const struct node *node, uint16_t queue);
+uint32_t broker_takers(const struct node *node, uint16_t queue); /* consumers that could get a message now */
 unsigned broker_limits(const struct node *node, uint16_t queue); /* enum queue_limit */
 /* Whether the node has refused a publish since its boot because its memory was full. Its later behaviour then differs
  * from that of a larger node. */

@@ -421,6 +421,11 @@ struct queue_view broker_queue_view(const struct node *node, uint16_t queue)
     return view;
 }
 
+uint32_t broker_takers(const struct node *node, uint16_t queue)
+{
+    return queue_at(node, queue)->takers.count;
+}
+
 unsigned broker_limits(const struct node *node, uint16_t queue)
 {
     const struct queue *messages = queue_at(node, queue);

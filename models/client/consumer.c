@@ -7,6 +7,7 @@
  * before it. Messages of an incomplete batch are processed again after a lost connection. */
 #include "models/base/digest.h"
 #include "models/client/client_block.h"
+#include "models/contract/observed_clients.h"
 #include "models/contract/pipelines.h"
 #include "models/contract/retries.h"
 
@@ -299,14 +300,15 @@ void consumer_recheck(struct client *client)
 
 /* ---- deliveries ---- */
 
-static void delivery_observe(struct step *step, const struct link *link, const struct message *message, uint64_t tag,
-                             uint8_t flags)
+static struct observation *delivery_observe(struct step *step, const struct link *link, const struct message *message,
+                                            uint64_t tag, uint8_t flags)
 {
     struct observation *seen = client_observe(step, link, OBSERVE_DELIVERED);
     seen->message = *message;
     seen->tag = tag;
     seen->flags = flags & FRAME_REDELIVERED;
     seen->value = dedupe_knows(step->client, message);
+    return seen;
 }
 
 void consumer_deliver(struct step *step, uint32_t index, const struct frame *frame)
@@ -374,7 +376,8 @@ void consumer_release(struct step *step)
         held_give(client, ref);
         return;
     }
-    delivery_observe(step, link, &held->message, held->tag, held->flags);
+    bool overtakes = client->config.auto_ack && before.at != 0 && before.link == found.link;
+    delivery_overtakes_encode(delivery_observe(step, link, &held->message, held->tag, held->flags), overtakes);
     held->flags = 0;
     held_put(client, &link->held, ref);
     if (client->config.auto_ack)

@@ -81,6 +81,19 @@ static inline uint64_t delivery_tag_decode(const struct observation *seen)
     return seen->tag;
 }
 
+/* With automatic acknowledgements: whether earlier deliveries on this connection can still arrive. */
+static inline bool delivery_overtakes_decode(const struct observation *seen)
+{
+    CHECK(seen->kind == OBSERVE_DELIVERED);
+    return seen->position != 0;
+}
+
+static inline void delivery_overtakes_encode(struct observation *seen, bool overtakes)
+{
+    CHECK(seen->kind == OBSERVE_DELIVERED);
+    seen->position = overtakes;
+}
+
 /* The delivery tag or the confirm tag of a frame that a real client has sent or received. */
 static inline void frame_tag_encode(struct observation *seen, uint64_t tag)
 {

@@ -5,6 +5,10 @@
 #include "models/base/check.h"
 #include "models/contract/broker_io.h"
 
+/* The leader `actor` has sent the message to a worker with automatic acknowledgements behind a silent node, so `queue`
+ * no longer has it, whatever the nodes report. Only for the measures (sim/run/brokers/silent_workers.c). */
+enum { OBSERVE_SENT_AWAY = 90 };
+
 /* All fields are 0 for a client. */
 struct observed_crash {
     bool power_lost;             /* its machine has stopped, and not only its process */

@@ -6,6 +6,7 @@
  *   delivery-limit  a message is removed when its delivery has failed too often, and not before
  *   prefetch        a consumer never holds more unacknowledged messages than its prefetch
  *   no-duplicate    a consumer that removes duplicates processes each message exactly once */
+#include "models/contract/observed_clients.h"
 #include "models/contract/retries.h"
 #include "models/oracle/audit.h"
 
@@ -305,14 +306,14 @@ static void prefetch_drop(struct oracle *oracle, struct link_view *link, uint64_
         arena_give(&oracle->arena, at, 1);
 }
 
-/* With automatic acknowledgements, the map contains the deliveries on their way. They arrive in order, so when one
- * arrives, all earlier ones that did not are lost. */
+/* With automatic acknowledgements, the map contains the deliveries on their way. When one arrives, all earlier ones
+ * that did not are lost, unless it has overtaken them. */
 static void deliveries_arrive(struct judgement *judgement, struct link_view *link, uint64_t up_to, bool delivered)
 {
     struct oracle *oracle = judgement->oracle;
-    uint64_t tag;
+    uint64_t first = delivered && delivery_overtakes_decode(judgement->seen) ? up_to : 0, tag;
     uint32_t at;
-    while (omap_ceiling(&oracle->arena, &link->unacked, 0, &tag, &at) && tag <= up_to) {
+    while (omap_ceiling(&oracle->arena, &link->unacked, first, &tag, &at) && tag <= up_to) {
         struct unacked_delivery unacked = *unacked_at(oracle, at);
         omap_remove(&oracle->arena, &link->unacked, tag);
         arena_give(&oracle->arena, at, 1);

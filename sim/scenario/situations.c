@@ -127,8 +127,7 @@ static unsigned consumers_situations(const struct scenario *scenario, double mes
             found |= WHEN_CONSUMER_HOLDS;
         if (consumer_may_fail(consumer))
             found |= WHEN_CONSUMER_REJECTS;
-        if ((clients[consumer->queue] += consumer->count) > 1 &&
-            scenario->queues[consumer->queue].consumer_type == CONSUMER_AUTO)
+        if ((clients[consumer->queue] += consumer->count) > 1)
             found |= WHEN_CONSUMERS_SHARE;
     }
     return found;

@@ -27,6 +27,8 @@ int64_t clients_slowest_ns(const struct world_shape *shape);
 /* With `lost-prefetch: pending`: how long a message of this queue stays pending after its delivery. Otherwise 0. */
 int64_t consumers_pending_ns(const struct scenario *scenario, uint32_t queue);
 int64_t clients_pending_ns(const struct world_shape *shape); /* the longest of these times */
+/* Whether sim/run/brokers/silent_workers.c applies. All consumers then have `ack: auto`, or pending messages. */
+bool queue_reaches_silent_workers(const struct scenario *scenario, uint32_t queue);
 /* Whether its acknowledgements depend on the election of sim/run/brokers/consumer_election.c. */
 bool consumer_may_lose_acks(const struct scenario *scenario, const struct scenario_consumer *consumer);
 /* Among the detectors of all clients, the first and the last one to notice a silence. */

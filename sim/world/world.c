@@ -8,9 +8,11 @@
 #include "models/base/check.h"
 #include "models/base/host.h"
 #include "models/base/host_reuse.h"
+#include "models/broker/broker.h"
 #include "sim/world/cascade.h"
 #include "sim/world/large_world.h"
 #include "sim/world/models.h"
+#include "sim/world/takers.h"
 #include "sim/world/text.h"
 #include "sim/world/wire_tap.h"
 
@@ -534,6 +536,12 @@ unsigned world_queue_limits(const struct world *world, uint32_t node, uint16_t q
     const struct model *model = world->shape->model;
     bool reports = model->limits != NULL && world_actor_up(world, node);
     return reports ? model->limits(actor_core(world_block(world, node)), queue) : 0;
+}
+
+uint32_t world_queue_takers(const struct world *world, uint32_t node, uint16_t queue)
+{
+    CHECK(world->shape->model == &models[MODEL_BROKER]);
+    return broker_takers(actor_core(world_block(world, node)), queue);
 }
 
 uint32_t world_primary(const struct world *world, uint16_t queue)

@@ -95,37 +95,6 @@ static node_set nodes_cut_off(const struct queue_runs *runs)
 
 /* ---- the cases ---- */
 
-static bool group_is_held_up(const struct queue_runs *runs, uint32_t group)
-{
-    for (uint32_t i = 0; i < runs->scenario->fault_count; i++) {
-        const struct scenario_fault *fault = &runs->scenario->faults[i];
-        if (runs->injected[i] && (fault_effects(fault) & (FAULT_CRASHES | FAULT_DISCONNECTS)) == 0 &&
-            fault_hits_group(runs->scenario, fault, false, group))
-            return true;
-    }
-    return false;
-}
-
-/* A push consumer also sends to a worker that is held up, slower than the others, or busy. Above half of their
- * capacity, most messages meet a busy worker. Below it, even a prefetch of 1 keeps up: N workers that share N messages
- * at random reach N / (2N - 1) of their capacity. */
-static bool consumer_type_matters(const struct queue_runs *runs)
-{
-    const struct scenario *scenario = runs->scenario;
-    double workers = 0, slowest_ns = 0;
-    bool held_up = false;
-    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
-        const struct scenario_consumer *consumer = &scenario->consumers[i];
-        if (consumer->queue != runs->queue)
-            continue;
-        workers += consumer->count;
-        slowest_ns = MAX(slowest_ns, (double)variate_mean(&consumer->service));
-        held_up |= !consumer->auto_ack && group_is_held_up(runs, i);
-    }
-    return workers > 1 && scenario->queues[runs->queue].consumer_type == CONSUMER_AUTO &&
-           (held_up || 2 * highest(runs, "messages.delivered") * slowest_ns > workers * (double)scenario->duration_ns);
-}
-
 /* A simulated follower has one connection to its leader, so its call for votes precedes the publishes that it forwards.
  * NATS 2.15.3 has a pool of routes (DEFAULT_ROUTE_POOL_SIZE), and behaves like the simulator with `pool_size: -1`. */
 static bool votes_precede_publishes(const struct queue_runs *runs)
@@ -183,8 +152,6 @@ static const struct known_mismatch {
     bool (*occurs)(const struct queue_runs *runs);
     const char *before, *after; /* the names of the queues */
 } mismatches[] = {
-    {"NATS", consumer_type_matters, "the simulated workers of",
-     "pull their messages. With a push consumer, jobs can be much later: set 'consumer-type' to pull or push"},
     {"NATS", votes_precede_publishes, "NATS may lose or fail far fewer publishes to",
      "after a follower is cut off, because its votes use a separate connection"},
     {"Kafka", log_forgets_sequence, "publishing to",

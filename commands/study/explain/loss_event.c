@@ -37,6 +37,7 @@ static enum loss_kind breach_kind(const struct loss_watch *watch, const struct o
         return LOSS_REMOVAL;
     case OBSERVE_ANSWERED:
         return LOSS_CONFIRM;
+    case OBSERVE_DELIVERED: /* a later message */
     case OBSERVE_LOST:
         return LOSS_IN_TRANSIT;
     default:

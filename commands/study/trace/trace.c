@@ -11,6 +11,7 @@
 #include "commands/study/trace/message_family.h"
 #include "commands/study/trace/record_fate.h"
 #include "models/base/units.h"
+#include "models/contract/observed_host.h"
 #include "sim/world/guest.h"
 #include "sim/world/real_loss.h"
 
@@ -394,9 +395,10 @@ static void selection_event(void *context, const struct event *event)
         events_emit(selection, selection->earlier);
         events_emit(selection, selection->waiting);
         struct event told = *event;
-        if (event->kind == EVENT_LOST && message_same(&event->message, &selection->filter->message)) {
+        if (event->kind == EVENT_LOST && event->message.sequence > 0 &&
+            message_same(&event->message, &selection->filter->message)) {
             if ((event->value & (LOST_DEAD_LETTER | LOST_SKIPPED | LOST_ERASED | LOST_UNPROCESSED | LOST_NOT_OFFERED |
-                                 LOST_WITH_QUEUE | LOST_DAMAGED)) == 0 &&
+                                 LOST_WITH_QUEUE | LOST_DAMAGED | LOST_SENT_AWAY)) == 0 &&
                 !selection->blind)
                 loss_explain(copies_of(selection, event), &told);
             told.value |= event->value & LOST_FORGOTTEN;
@@ -438,6 +440,7 @@ struct player {
     struct story *story;
     struct recorder *recorder; /* finds lost dead letters; NULL: no queue makes any */
     struct fate *fate;         /* NULL: the trace follows no record of a log */
+    struct message sent_away;  /* the followed message, after OBSERVE_SENT_AWAY */
 };
 
 static void player_transfer(void *context, const struct transfer *transfer)
@@ -449,8 +452,14 @@ static void player_transfer(void *context, const struct transfer *transfer)
 
 static void player_recorded(void *context, const struct history_event *event)
 {
-    if (event->kind == HISTORY_OBSERVED)
-        fate_observed(((struct player *)context)->fate, event->observation);
+    struct player *player = context;
+    if (event->kind != HISTORY_OBSERVED)
+        return;
+    const struct observation *seen = event->observation;
+    if (player->fate != NULL)
+        fate_observed(player->fate, seen);
+    if (seen->kind == OBSERVE_SENT_AWAY && message_same(&seen->message, &player->selection.filter->message))
+        player->sent_away = seen->message;
 }
 
 static void loss_tell(struct player *player, int64_t end_ns, const struct message *message, uint64_t reason)
@@ -478,6 +487,8 @@ static bool last_losses_tell(void *context, struct repetition *repetition)
     uint64_t reason = player->fate != NULL ? fate_loss(player->fate, &record) : 0;
     if (reason != 0)
         loss_tell(player, end_ns, &record, reason);
+    if (player->sent_away.sequence > 0 && !player->selection.settled)
+        loss_tell(player, end_ns, &player->sent_away, LOST_SENT_AWAY);
     return false;
 }
 
@@ -492,7 +503,7 @@ static char *play_repeated(struct player *player, const struct trace_source *sou
     struct repetition repetition = {.recorder = player->recorder,
                                     .transfer = player->selection.listener->transfer != NULL ? player_transfer : NULL,
                                     .story = player->story,
-                                    .recorded = player->fate != NULL ? player_recorded : NULL,
+                                    .recorded = player_recorded,
                                     .context = player,
                                     .followed = message,
                                     .paused = last_losses_tell,

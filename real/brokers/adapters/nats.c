@@ -119,7 +119,7 @@ static void queue_declare(struct admin *admin, const struct scenario *scenario, 
         index + 1, queue->in_memory ? "memory" : "file", live_is_active(scenario) ? 1 : bits_count(queue->replicas),
         index + 1);
     g_autofree char *type =
-        queue->consumer_type == CONSUMER_PULL
+        queue->consumer_type != CONSUMER_PUSH
             ? g_strdup_printf("\"max_waiting\": %d", PULL_REQUESTS_MAX)
             : g_strdup_printf("\"deliver_subject\": \"deliver.q%u\", \"deliver_group\": \"" CONSUMER "\"", index + 1);
     uint64_t prefetch = queue_prefetch_sum(scenario, index);
@@ -423,7 +423,7 @@ static natsStatus link_pull(struct link *link)
 
 static natsStatus link_consume(struct link *link, uint32_t queue)
 {
-    link->pulls = link->session.cluster->scenario->queues[queue].consumer_type == CONSUMER_PULL;
+    link->pulls = link->session.cluster->scenario->queues[queue].consumer_type != CONSUMER_PUSH;
     if (link->pulls) {
         natsInbox_Create(&link->inbox);
         return natsConnection_SubscribeSync(&link->subscription, link->connection, link->inbox);

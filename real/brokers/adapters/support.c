@@ -446,20 +446,6 @@ static void values_note(const struct live_plan *plan, GPtrArray *lines)
     }
 }
 
-/* With one worker, both types have the same limit. */
-static void consumer_type_note(const struct scenario *scenario, GPtrArray *lines)
-{
-    g_autofree uint32_t *workers = g_new0(uint32_t, scenario->queue_count);
-    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
-        const struct scenario_consumer *it = &scenario->consumers[i];
-        if ((workers[it->queue] += it->count) > 1 && scenario->queues[it->queue].consumer_type == CONSUMER_AUTO) {
-            live_line_add(lines, "workers share a push consumer here, but pull in the simulator: set their queue's "
-                                 "'consumer-type' to pull or push");
-            return;
-        }
-    }
-}
-
 GPtrArray *live_notes(const struct live_plan *plan)
 {
     const struct scenario *scenario = plan->shape->scenario;
@@ -477,8 +463,6 @@ GPtrArray *live_notes(const struct live_plan *plan)
     if (plan->broker->ignored != NULL && !plan->is_virtual)
         keys_note(paths, plan->broker->ignored, "not applied", lines);
     keys_note(paths, plan->broker->notes, "applied in part", lines);
-    if (plan->broker == &live_nats)
-        consumer_type_note(scenario, lines);
     if (plan->is_virtual)
         values_note(plan, lines);
     bool varies = scenario->latency.kind != VARIATE_CONSTANT && key_is_written(paths, "network.latency");

@@ -14,7 +14,8 @@
  *   a repetition of a settled message    never. The core's own timeout has begun earlier, and has sent it again
  *
  * With `consumer-type: push`, the core lets each consumer have the whole sum, so it sends more than the limit. The
- * surplus is released in the order in which the core has sent it, as if the server had only then chosen the worker. */
+ * surplus is released in the order in which the core has sent it, as if the server had only then chosen the worker.
+ * silent_workers.c can then still divert it. */
 #include "models/base/block_size_cap.h"
 #include "models/base/omap.h"
 #include "models/contract/observed_clients.h"
@@ -124,11 +125,6 @@ static void ack_wait_pass(struct simulator *sim, struct state_pass *pass)
 
 /* ---- dispatches ---- */
 
-static uint64_t key_of(const struct message *message)
-{
-    return digest_u64((uint64_t)message->producer << 32 | message->epoch, message->sequence);
-}
-
 static struct dispatch *dispatch_find(const struct simulator *sim, const struct dispatches *all, uint64_t key)
 {
     uint32_t at = omap_get(&sim->ack_wait->arena, &all->by_message, key);
@@ -189,7 +185,7 @@ static void delivery_sent(struct simulator *sim, uint32_t node, const struct fra
     if (role != ROLE_PRIMARY && role != ROLE_ALONE)
         return;
     dispatches_expire(sim, all);
-    uint64_t key = key_of(&delivery->message);
+    uint64_t key = dispatch_key(&delivery->message);
     struct dispatch *earlier = dispatch_find(sim, all, key);
     if (earlier != NULL && earlier->state <= DISPATCH_PENDING) {
         if (delivery->flags & FRAME_REDELIVERED)
@@ -226,7 +222,7 @@ struct decision {
 static int64_t surplus_since_ns(const struct simulator *sim, const struct dispatches *all,
                                 const struct message *message)
 {
-    const struct dispatch *dispatch = dispatch_find(sim, all, key_of(message));
+    const struct dispatch *dispatch = dispatch_find(sim, all, dispatch_key(message));
     return dispatch == NULL ? 0 : dispatch->state == DISPATCH_SURPLUS ? dispatch->sent_ns : NS_NEVER;
 }
 
@@ -243,8 +239,8 @@ static bool surplus_overtakes(struct simulator *sim, uint32_t own, const struct 
         struct withheld other = {0};
         int64_t other_ns = NS_NEVER;
         while (other_ns == NS_NEVER && consumer_next_withheld(world_client(sim->world, actor), &other))
-            other_ns =
-                dispatches_of(sim, queue, other.node) == all ? surplus_since_ns(sim, all, &other.message) : NS_NEVER;
+            if (dispatches_of(sim, queue, other.node) == all && !delivery_is_diverted(sim, actor, &other))
+                other_ns = surplus_since_ns(sim, all, &other.message);
         if ((other_ns < own_ns || (other_ns == own_ns && other.message.sequence < message->sequence)) &&
             consumer_election_serves(sim, queue, other.node))
             return true;
@@ -253,12 +249,12 @@ static bool surplus_overtakes(struct simulator *sim, uint32_t own, const struct 
 }
 
 /* A message without the flag is a further copy from its producer, which NATS sends like any other. */
-static struct decision withheld_decide(struct simulator *sim, uint32_t actor, const struct withheld *withheld)
+static struct decision dispatch_decide(struct simulator *sim, uint32_t actor, const struct withheld *withheld)
 {
     uint16_t queue = withholder(sim, actor)->queue;
     struct dispatches *all = dispatches_of(sim, queue, withheld->node);
     dispatches_expire(sim, all);
-    uint64_t key = key_of(&withheld->message);
+    uint64_t key = dispatch_key(&withheld->message);
     struct dispatch *dispatch = dispatch_find(sim, all, key);
     if (dispatch != NULL && dispatch->state == DISPATCH_TRAVELS) {
         dispatch->state = DISPATCH_PENDING;
@@ -277,6 +273,21 @@ static struct decision withheld_decide(struct simulator *sim, uint32_t actor, co
         return (struct decision){.until_ns = ns_later(sim->now_ns, LEADER_POLL_NS), .held_back = true};
     dispatch_begin(sim, all, key, DISPATCH_PENDING);
     return (struct decision){.until_ns = sim->now_ns};
+}
+
+static struct decision withheld_decide(struct simulator *sim, uint32_t actor, const struct withheld *withheld)
+{
+    if (!delivery_is_diverted(sim, actor, withheld)) {
+        struct decision decision = dispatch_decide(sim, actor, withheld);
+        if (decision.until_ns <= sim->now_ns && !decision.discards)
+            delivery_may_divert(sim, actor, withheld);
+        if (!delivery_is_diverted(sim, actor, withheld))
+            return decision;
+    }
+    enum diversion_fate fate = diversion_follow(sim, actor, withheld);
+    if (fate == DIVERSION_WAITS)
+        return (struct decision){.until_ns = ns_later(sim->now_ns, LEADER_POLL_NS)};
+    return (struct decision){.until_ns = sim->now_ns, .discards = fate == DIVERSION_LOST};
 }
 
 /* Sets the value of a TIMER_RELEASE, or makes it due again. On a single link, nothing overtakes a message that is held
@@ -324,7 +335,7 @@ static void consumers_wake(struct simulator *sim, uint16_t queue)
 static void dispatch_end(struct simulator *sim, const struct observation *seen, uint32_t node, bool requeued)
 {
     struct dispatches *all = dispatches_of(sim, seen->queue, node);
-    uint64_t key = key_of(&seen->message);
+    uint64_t key = dispatch_key(&seen->message);
     struct dispatch *dispatch = dispatch_find(sim, all, key);
     if (seen->kind == OBSERVE_FLUSHED)
         all->written_ns = sim->now_ns;
@@ -364,9 +375,13 @@ static bool node_buffers(const struct simulator *sim, uint32_t actor, uint32_t q
 static void ack_wait_stepped(struct simulator *sim, uint32_t actor, const struct action *action,
                              const struct world_effects *effects)
 {
-    for (const struct pending *it = effects->pending; it < effects->pending + effects->pending_count; it++)
-        if ((it->kind == PENDING_FRAME || it->kind == PENDING_UNDELIVERED) && it->frame->kind == FRAME_DELIVER)
-            delivery_sent(sim, shape_actor_at(sim->shape, it->connection, 1U - it->end), it->frame);
+    for (const struct pending *it = effects->pending; it < effects->pending + effects->pending_count; it++) {
+        if ((it->kind != PENDING_FRAME && it->kind != PENDING_UNDELIVERED) || it->frame->kind != FRAME_DELIVER)
+            continue;
+        uint32_t sender = shape_actor_at(sim->shape, it->connection, 1U - it->end);
+        delivery_sent(sim, sender, it->frame);
+        silent_workers_sent(sim, sender, shape_actor_at(sim->shape, it->connection, it->end), it->frame);
+    }
     for (uint32_t queue = 0; action->kind == ACTION_HAND_OVER && queue < sim->scenario->queue_count; queue++)
         if (node_buffers(sim, actor, queue))
             dispatches_of(sim, queue, actor)->written_ns = sim->now_ns;

@@ -29,7 +29,8 @@
     ROW(leader_call, leader_call, DUE_LEADER_CALL)                                                                     \
     ROW(attempts, attempts, DUE_TIME_LIMIT)                                                                            \
     ROW(dependencies, dependencies, DUE_CALL)                                                                          \
-    ROW(recovery, recovery, DUE_RECOVERY)
+    ROW(recovery, recovery, DUE_RECOVERY)                                                                              \
+    ROW(silent_workers, silent_workers, DUE_SILENT_WORKERS)
 
 #define BEHAVIOUR_KIND(name, state, kind) kind,
 enum { BEHAVIOURS(BEHAVIOUR_KIND) BEHAVIOUR_COUNT }; /* the first kinds of struct due */

@@ -19,6 +19,8 @@ static const struct {
     {QUORUM, ""},
     {"profile: rabbitmq-4.2, " QUORUM, "leader_call "},
     {"profile: nats-jetstream, " QUORUM, "ack_wait election_timers consumer_election "},
+    {"profile: nats-jetstream, queues: {q: {consumer-type: push}}, consumers: {worker: {queue: q, ack: auto}}, " WEB,
+     "ack_wait silent_workers "},
     {KAFKA WEB, "controller empty_fetches sessions metadata "},
     {KAFKA "producers: {web: {queue: q, rate: 1/s, acks: 0}}",
      "controller empty_fetches sessions metadata send_buffer "},

@@ -1,14 +1,6 @@
 """Each known mismatch with a real broker gets a warning, and a run that lacks one part of its cause gets none."""
 import pytest
 
-PUSH = """
-profile: nats-jetstream
-duration: 10s
-queues: {q: {}}
-producers: {p: {queue: q, every: 100ms}}
-consumers: {c: {queue: q, count: 2, prefetch: 1, service: 20ms}}
-faults: [{at: 1s, stall: consumer c.1, for: 2s}]
-"""
 VOTES = """
 profile: nats-jetstream
 duration: 40s
@@ -45,7 +37,7 @@ producers: {p: {queue: q, every: 500ms}}
 consumers: {c: {queue: q}}
 faults: [{at: 2s, kill: [n2, n3], restart: 3s}]
 """
-SYSTEMS = {"push consumer": PUSH, "separate connection": VOTES, "never resume": SEQUENCE, "is fenced": FENCED, "TTL": TTL}
+SYSTEMS = {"separate connection": VOTES, "never resume": SEQUENCE, "is fenced": FENCED, "TTL": TTL}
 
 
 def run(crashq, system: str, *arguments: str) -> str:
@@ -54,7 +46,6 @@ def run(crashq, system: str, *arguments: str) -> str:
 
 @pytest.mark.parametrize("words, changes", [
     *((words, []) for words in SYSTEMS),
-    ("push consumer", ["faults=[]", "consumers.c.service=120ms"]),
     ("separate connection", ["producers.p.confirms=false"]),
     ("is fenced", ["queues.q.partitions=3", "faults.f.partition=[[n2], [n1, n3]]"]),
 ])
@@ -66,12 +57,6 @@ def test_a_known_mismatch_is_shown_by_default(crashq, words: str, changes: list[
 
 
 @pytest.mark.parametrize("words, changes", [
-    ("push consumer", ["consumers.c.count=1"]),
-    ("push consumer", ["queues.q.consumer-type=pull"]),
-    ("push consumer", ["queues.q.consumer-type=push"]),
-    ("push consumer", ["faults=[]", "consumers.c.service=80ms"]),
-    ("push consumer", ["faults=[{at: 1s, kill: consumer c.1, restart: 2s}]"]),
-    ("push consumer", ["profile=rabbitmq-4.2"]),
     ("separate connection", ["producers.p.connect=n1"]),
     ("separate connection", ["profile=nats-2.9"]),
     ("separate connection", ["faults=[{at: 2s, partition: [[n1], [n2, n3]], for: 15s}]"]),
@@ -99,18 +84,18 @@ def test_an_idempotent_producer_of_a_replicated_log_casts_no_doubt_on_another_lo
         assert any("without replication" in doubt for doubt in crashq.result()["doubts"]) == idempotent
 
 
-@pytest.mark.parametrize("command", [("run",), ("compare", "--runs=2"), ("run", "--vary=duration=3s,4s")])
+@pytest.mark.parametrize("command", [("run",), ("compare", "--runs=2"), ("run", "--vary=duration=30s,40s")])
 def test_doubts_and_evidence_need_verbose(crashq, command: tuple[str, ...]) -> None:
-    crashq.write("s.yaml", PUSH + "variants: {a: {}, b: {consumers.c.prefetch: 2}}")
+    crashq.write("s.yaml", VOTES + "variants: {a: {}, b: {consumers.c.prefetch: 2}}")
     for flags in (), ("--verbose",):
-        output = crashq(*command, "s.yaml", "--set=faults=[]", *flags).stdout
+        output = crashq(*command, "s.yaml", "--set=producers.p.connect=n1", *flags, status=(0, 3)).stdout
         assert ("Not modelled" in output, "\nevidence " in output) == (bool(flags), bool(flags))
 
 
 def test_a_comparison_names_the_variant_with_a_mismatch(crashq) -> None:
-    crashq.write("s.yaml", PUSH + "variants: {two: {}, one: {consumers.c.count: 1}}")
+    crashq.write("s.yaml", VOTES + "variants: {follower: {}, leader: {producers.p.connect: n1}}")
     output = " ".join(crashq("compare", "s.yaml", "--runs=2").stdout.split())
-    assert f"{crashq.result()['variants'][0]['mismatches'][0]} (two)" in output
+    assert f"{crashq.result()['variants'][0]['mismatches'][0]} (follower)" in output
 
 
 def test_a_feature_that_the_broker_lacks_is_shown_by_default(crashq) -> None:

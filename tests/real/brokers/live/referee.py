@@ -145,6 +145,9 @@ class Referee(Lab):
             clients_keep(tree, self.queues_served(case))
             out.with_suffix(".yaml").write_text(yaml.safe_dump(tree, sort_keys=False))
             scenario = [out.with_suffix(".yaml")]
+        if case.broker == "nats":  # the recordings were made with push consumers
+            queues = json.loads(case.file.read_text())["queues"]
+            scenario = [*scenario, *(f"--set=queues.{queue['name']}.consumer-type=push" for queue in queues)]
         done = self.crashq("run", *scenario, "--broker", case.broker, "--broker-dir", installed.stdout.strip(), "--seed", seed,
                            "--runs", 1, *machine_sets(json.loads(case.file.read_text())["machine"]), "--json",
                            "--out", out, "--force", statuses=(0, 1, 2, 3, 4))

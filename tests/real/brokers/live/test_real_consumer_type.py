@@ -18,16 +18,21 @@ def real_broker() -> list[str]:
     return ["--broker=nats", "--broker-dir", os.environ["BROKER_DIR"], "--jobs=1"]
 
 
-def run(crashq, *changes: str) -> dict:
-    crashq("run", crashq.write("s.yaml", WORKERS), *real_broker(), *(f"--set={change}" for change in changes))
+def run(crashq, *changes: str, status: int = 0) -> dict:
+    crashq("run", crashq.write("s.yaml", WORKERS), *real_broker(), *(f"--set={change}" for change in changes), status=status)
     return crashq.result()
 
 
-@pytest.mark.parametrize("kind, held", [("pull", 2), ("push", 6), ("auto", 6)])
+@pytest.mark.parametrize("kind, held", [("pull", 2), ("push", 6), ("auto", 2)])
 def test_a_stalled_worker_holds_its_own_prefetch_or_the_sum(crashq, kind: str, held: int) -> None:
-    result = run(crashq, f"queues.q.consumer-type={kind}")
-    assert result["messages"]["stuck"] == held
-    assert any("push consumer" in note for note in result["real"]["notes"]) == (kind == "auto")
+    assert run(crashq, f"queues.q.consumer-type={kind}")["messages"]["stuck"] == held
+
+
+def test_a_push_consumer_loses_messages_to_a_worker_behind_a_silent_node(crashq) -> None:
+    """tests/sim/run/brokers/test_silent_workers.py expects the same of the simulator."""
+    result = run(crashq, "queues.q.consumer-type=push", "cluster={nodes: 3, placement: n1}", "producers.p.connect=n1",
+                 "consumers.c={queue: q, ack: auto, connect: n2}", "faults=[{at: 2s, power-off: n2, restart: 10s}]", status=3)
+    assert result["messages"]["lost"] == pytest.approx(8 * 10, abs=2)
 
 
 @pytest.mark.parametrize("change", ["consumers.c.prefetch=1", "consumers.c.prefetch=unlimited", "consumers.c.ack=auto"])
