@@ -15,7 +15,7 @@
 #   $consumers   each group of consumers
 #   $stallable   each group of consumers that acknowledges, and whose backlog would not run into a timeout, a TTL or a limit
 #
-# A fault is repeated for each of several targets. With `in-turn: true`, these copies are spread evenly over 1T.
+# A fault is repeated for each of several targets. With `in-turn: true`, these copies are spread evenly over 1T; `at` must be in T.
 # A row is measured for 4T, unless its set has a `duration`, such as 8T. `prepare` builds a backlog that the faults can
 # lose. Until the workers have caught up with it, only publishing is timed.
 fault-sets:

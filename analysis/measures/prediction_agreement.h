@@ -1,5 +1,6 @@
-/* Decides whether a prediction of the simulator agrees with a measurement on a real broker, for `crashq live`. A spread
- * is the median and the range of a measure over several runs. docs/real/live.md explains the rule. */
+/* Decides whether a prediction of the simulator agrees with a measurement on a real broker, for `crashq live` and for a
+ * table of failures. A spread is the median and the range of a measure over several runs. docs/real/live.md explains
+ * the rule. */
 #ifndef CRASHQ_PREDICTION_AGREEMENT_H
 #define CRASHQ_PREDICTION_AGREEMENT_H
 
@@ -8,6 +9,7 @@
 #include "sim/scenario/measure.h"
 
 #define AGREEMENT_RULE "the measured median is in the predicted range, or the medians differ by at most 20 % or 0.2 s"
+#define PREDICTION_TAIL 0.05 /* the predicted range leaves out this share of the seeds at each end */
 
 struct spread { /* all NAN: no values */
     double median, low, high;

@@ -9,6 +9,10 @@
 #include "analysis/report/overload_words.h"
 #include "analysis/report/report_choice.h"
 
+#define DIFFERS_LEGEND                                                                                                 \
+    MATRIX_DIFFERS                                                                                                     \
+    ": an unpredicted loss, or a real median outside the simulated range and over 20 % and 0.2 s from its median."
+
 /* ---- the table ---- */
 
 static bool is_expected(const struct fault_matrix *matrix, guint set, guint variant)
@@ -60,6 +64,19 @@ static void costs_add(struct page_table *table, const struct fault_matrix *matri
     }
 }
 
+/* A line below the row of a real broker. */
+static void predictions_add(struct page_table *table, const struct fault_matrix *matrix, guint set)
+{
+    bool any = false;
+    for (guint variant = 0; variant < matrix->variants; variant++)
+        any |= field(matrix_cell(matrix, set, variant), "prediction") != NULL;
+    if (!any)
+        return;
+    cell_add(table, "  simulated");
+    for (guint variant = 0; variant < matrix->variants; variant++)
+        cell_take(table, matrix_prediction_words(matrix, set, variant));
+}
+
 /* "40 s to 63 s", of the long rows or of the others. NULL: none of them states its window. */
 static char *lengths_words(const struct fault_matrix *matrix, bool long_rows)
 {
@@ -104,6 +121,7 @@ static void grid_add(const struct subject *subject, const struct fault_matrix *m
             cell_tone(table, (enum grid_tone)(TONE_SHADES + (int)matrix_cell_shade(matrix, set, variant)));
             cell_open_to(table, matrix_cell_details(subject, matrix, set, variant));
         }
+        predictions_add(table, matrix, set);
     }
     if (expected_count(matrix) > 0) {
         cell_add(table, "cells that pass");
@@ -112,7 +130,9 @@ static void grid_add(const struct subject *subject, const struct fault_matrix *m
     }
     if (matrix->calm < matrix->sets)
         costs_add(table, matrix);
-    report_add(subject->report, BLOCK_NOTE, "%s%s%s", legend, *further != '\0' ? "\n" : "", further);
+    bool has_marks = field_number(matrix->result, "matrix.agreement.share") < 1;
+    report_add(subject->report, BLOCK_NOTE, "%s%s%s%s", legend, has_marks ? "\n" DIFFERS_LEGEND : "",
+               *further != '\0' ? "\n" : "", further);
     for (int i = 0; i < 2; i++) { /* both go first, where no heading can hide them */
         GPtrArray *blocks = subject->report->blocks;
         g_ptr_array_insert(blocks, 0, g_ptr_array_steal_index(blocks, blocks->len - 1));
@@ -300,10 +320,31 @@ void generated_notes_add(const struct subject *subject)
             ->detail = result_kind(subject->result) == RESULT_CHECK_TABLE;
     if (field(generated, "time_unit") != NULL)
         report_labelled(subject->report, BLOCK_ANSWER, "faults",
-                        "their usual length is at most %s, which outlasts a failover, and a run is at least four times "
-                        "as long. They hit "
+                        "their usual length is at most %s, %sand a run is at least four times as long. They hit "
                         "the %s, or one active replica",
-                        field_text(generated, "time_unit"), field_text(generated, "leader"));
+                        field_text(generated, "time_unit"),
+                        field(generated, "time_unit_full") == NULL ? "which outlasts a failover, " : "",
+                        field_text(generated, "leader"));
+}
+
+static void agreement_say(const struct subject *subject)
+{
+    struct json_object *agreement = field(subject->result, "matrix.agreement");
+    double compared = field_number(agreement, "compared"), agreeing = field_number(agreement, "agreeing");
+    if (compared > 0)
+        report_add(subject->report, BLOCK_ANSWER, "The simulator agrees in %.0f of %.0f tested cell%s (%.0f %%).",
+                   agreeing, compared, plural_ending(compared), 100 * agreeing / compared);
+}
+
+static void shortening_say(const struct subject *subject)
+{
+    const char *full = field_text_or_null(subject->result, "generated.time_unit_full");
+    if (full != NULL)
+        report_add(subject->report, BLOCK_ANSWER,
+                   "Failures were shortened from %s to %s%s, so they can end before a timeout expires. For the full "
+                   "length, run your scenario with --set broker.fault-length=%s.",
+                   full, field_text(subject->result, "generated.time_unit"),
+                   field(subject->result, "matrix.agreement") != NULL ? " in both engines" : "", full);
 }
 
 void lengthening_say(const struct subject *subject, const GPtrArray *failed)
@@ -354,6 +395,8 @@ void report_of_matrix(struct subject *subject)
     g_autoptr(GPtrArray) failed = failed_variants(&matrix);
     if (field(subject->result, "choice") == NULL)
         lengthening_say(subject, failed);
+    agreement_say(subject);
+    shortening_say(subject);
     subject->report->concluded = true; /* unlike report_conclude(), it keeps the sentence of every variant */
     grid_add(subject, &matrix);
     for (guint i = 0; i < 2 && field(subject->result, "choice") != NULL; i++) /* the candidates' table sums it up */

@@ -152,6 +152,20 @@ static void measures_write(GString *out, const char *start, const struct fault_m
     }
 }
 
+static void prediction_write(GString *out, const char *start, const struct fault_matrix *matrix, guint set,
+                             guint variant)
+{
+    struct json_object *prediction = field(matrix_cell(matrix, set, variant), "prediction");
+    for (size_t i = 0; i < MATRIX_SHOWN && prediction != NULL; i++) {
+        enum matrix_measure id = matrix_shown[i];
+        struct interval estimate = field_interval(matrix_prediction(matrix, set, variant, id), "estimate");
+        g_string_append_printf(out, "%ssimulated:%s,%s,", start, matrix_rows[id].key, matrix_unit_name(id));
+        interval_write(out, field_number(prediction, "runs"), interval_possible(matrix_rows[id].unit, estimate));
+    }
+    if (field(prediction, "agrees") != NULL)
+        word_write(out, start, "simulator", field_is(prediction, "agrees", "true") ? "agrees" : "differs");
+}
+
 /* A cell that must not be ranked has the row `untested` in place of its measures. */
 static void cell_write(GString *out, const char *title, const struct fault_matrix *matrix, guint set, guint variant)
 {
@@ -165,6 +179,7 @@ static void cell_write(GString *out, const char *title, const struct fault_matri
     else
         measures_write(out, start->str, matrix, set, variant);
     verdict_write(out, start->str, matrix, set, variant);
+    prediction_write(out, start->str, matrix, set, variant);
 }
 
 bool page_csv(GString *out, const GPtrArray *reports)

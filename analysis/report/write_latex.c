@@ -48,6 +48,7 @@ static const struct {
                 {0x2026, "\\dots{}"},
                 {0x2192, "\\ensuremath{\\rightarrow}"},
                 {0x2264, "\\ensuremath{\\leq}"},
+                {0x2260, "\\ensuremath{\\neq}"},
                 {0x2265, "\\ensuremath{\\geq}"}};
 
 static const char *command_for(gunichar letter)

@@ -119,8 +119,8 @@ struct json_object *matrix_value(const struct fault_matrix *matrix, guint set, g
     return field(matrix_cell(matrix, set, variant), matrix_rows[measure].key);
 }
 
-struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, guint variant,
-                                enum matrix_measure measure)
+static struct interval stored_estimate(const struct fault_matrix *matrix, guint set, guint variant,
+                                       enum matrix_measure measure)
 {
     struct scorecard card = scorecard_stored(matrix_point(matrix, set, variant));
     scorecard_until_success(&card);
@@ -128,6 +128,24 @@ struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, gu
     if (row == SCORE_ROWS)
         return field_interval(matrix_value(matrix, set, variant, measure), "estimate");
     return card.scores[row].value;
+}
+
+/* A run without its fault, or one that did not finish, makes a mean look better than it is. */
+struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, guint variant,
+                                enum matrix_measure measure)
+{
+    struct interval estimate = stored_estimate(matrix, set, variant, measure);
+    bool is_real = field(matrix_point(matrix, set, variant), "real") != NULL;
+    bool shows_impact = matrix_rows[measure].unit == MEASURE_COUNT && estimate.centre > 0;
+    if (is_real && matrix_untested(matrix, set, variant) != NULL && !shows_impact)
+        return (struct interval){.centre = NAN, .low = NAN, .high = NAN};
+    return estimate;
+}
+
+struct json_object *matrix_prediction(const struct fault_matrix *matrix, guint set, guint variant,
+                                      enum matrix_measure measure)
+{
+    return field(field(matrix_cell(matrix, set, variant), "prediction"), matrix_rows[measure].key);
 }
 
 const char *matrix_untested(const struct fault_matrix *matrix, guint set, guint variant)

@@ -73,9 +73,12 @@ double matrix_runs(const struct fault_matrix *matrix, guint set, guint variant);
 struct json_object *matrix_point(const struct fault_matrix *matrix, guint set, guint variant);
 struct json_object *matrix_value(const struct fault_matrix *matrix, guint set, guint variant,
                                  enum matrix_measure measure);
-/* The centre is NAN if it was not measured. */
+/* The centre is NAN if it was not measured. An untested cell of a real broker has only its counts above 0. */
 struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, guint variant,
                                 enum matrix_measure measure);
+/* The simulator's `estimate` for a cell of a real broker, and whether it `agrees`. NULL: there is none. */
+struct json_object *matrix_prediction(const struct fault_matrix *matrix, guint set, guint variant,
+                                      enum matrix_measure measure);
 /* Why a cell could not run, or its faults tested nothing. NULL: it was tested, and may be ranked. */
 const char *matrix_untested(const struct fault_matrix *matrix, guint set, guint variant);
 /* OUTCOME_SKIPPED: it has held, but was not tested. */
@@ -88,6 +91,7 @@ struct json_object *matrix_failure(const struct fault_matrix *matrix, guint set,
 /* ---- matrix_words.c. The caller frees each char*. ---- */
 
 #define MATRIX_JOINT " / " /* between the numbers of a cell, which writers can align */
+#define MATRIX_DIFFERS "≠"
 #define MATRIX_HEADS "lost / dup / avail / slowest"
 
 /* The colours, from pale to dark. plots/matrix.gp and plots/report/report.css use these numbers. */
@@ -118,6 +122,8 @@ char *matrix_verdict_words(const struct fault_matrix *matrix, guint set, guint v
 /* Its numbers. A second line has the verdict, and its runs if other cells have more. A cell that was not tested has
  * numbers only if they show an impact. */
 char *matrix_cell_words(const struct fault_matrix *matrix, guint set, guint variant);
+/* The predicted numbers of a real cell, with MATRIX_DIFFERS before those that disagree. "": it has none. */
+char *matrix_prediction_words(const struct fault_matrix *matrix, guint set, guint variant);
 /* "4.1 s", "≥ 10 s", or "–" if it was not measured. */
 char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure);
 /* "10 runs", or "3 to 10 runs". */

@@ -165,6 +165,20 @@ char *matrix_cell_words(const struct fault_matrix *matrix, guint set, guint vari
     return g_string_free(text, FALSE);
 }
 
+char *matrix_prediction_words(const struct fault_matrix *matrix, guint set, guint variant)
+{
+    GString *text = g_string_new(NULL);
+    for (size_t i = 0; i < MATRIX_SHOWN && field(matrix_cell(matrix, set, variant), "prediction") != NULL; i++) {
+        struct json_object *predicted = matrix_prediction(matrix, set, variant, matrix_shown[i]);
+        g_autofree char *number =
+            matrix_number_words(matrix_point(matrix, set, variant), matrix_rows[matrix_shown[i]].unit,
+                                field_interval(predicted, "estimate"));
+        g_string_append_printf(text, "%s%s%s", i > 0 ? MATRIX_JOINT : "",
+                               field_is(predicted, "agrees", "false") ? MATRIX_DIFFERS : "", number);
+    }
+    return g_string_free(text, FALSE);
+}
+
 /* ---- the lines below the table ---- */
 
 char *matrix_runs_words(const struct fault_matrix *matrix)

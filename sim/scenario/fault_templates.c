@@ -18,11 +18,16 @@
 #define TIME_PATTERN "\\b(\\d{1,4}(\\.\\d+)?)[Tt]\\b"
 #define ZONE_PATTERN "\\$zone\\b"
 #define TARGET_PATTERN "\\$(leader|follower|replicas|zone|producers|consumers|stallable)\\b"
+#define SEVERAL_PATTERN "^\\$(replicas|producers|consumers|stallable)$"
+
+#define SHORT_UNIT_NS (10 * NS_PER_S) /* for faults that no detector has to notice */
+#define REAL_UNIT_NS (20 * NS_PER_S)  /* a real broker needs CPU time for each second, and its timeouts take minutes */
 
 struct fit {
     GPtrArray *variants;       /* struct scenario, without faults */
     struct tree_node *example; /* the tree of the variant that gives the targets */
     const struct scenario *example_scenario;
+    int64_t limit_ns; /* of T */
     struct fault_timing timing;
     struct tree_node *targets; /* maps each placeholder to a list */
     bool keeps_duration;       /* --set gives the `duration`, so no window ends earlier */
@@ -82,6 +87,49 @@ static bool set_is_template(const struct tree_node *set)
 static bool set_needs_catch_up(const struct tree_node *set)
 {
     return tree_get(set, "prepare") != NULL && tree_get(set, "delivery-warm-up") == NULL;
+}
+
+/* ---- in-turn ---- */
+
+/* Whether the value has a time in T, and no other one. */
+static bool is_in_units(const struct tree_node *value)
+{
+    g_autoptr(GRegex) times = g_regex_new(TIME_PATTERN, 0, 0, NULL);
+    g_autofree char *text = tree_inline(value), *rest = g_regex_replace_literal(times, text, -1, 0, "", 0, NULL);
+    return !g_str_equal(text, rest) && !g_regex_match_simple("\\d ?[a-zµ]", rest, G_REGEX_CASELESS, 0);
+}
+
+static bool is_start_or_end(const char *key)
+{
+    return g_strv_contains((const char *[]){"at", "from", "until", NULL}, key);
+}
+
+/* Why `in-turn` could not spread the copies of this fault, or NULL. */
+static const char *in_turn_obstacle(const struct tree_node *fault)
+{
+    bool has_copies = false, all_in_units = tree_get(fault, "at") || tree_get(fault, "from");
+    for (guint i = 0; i < tree_count(fault); i++) {
+        has_copies |= g_regex_match_simple(SEVERAL_PATTERN, stored_tree_text(fault, tree_name_at(fault, i)), 0, 0);
+        all_in_units &= !is_start_or_end(tree_name_at(fault, i)) || is_in_units(tree_value_at(fault, i));
+    }
+    if (!g_str_equal(stored_tree_text(fault, "in-turn"), "true"))
+        return "can only be true: correct or remove it";
+    if (!has_copies)
+        return "needs the target $replicas, $producers, $consumers or $stallable: use one, or list a fault for each "
+               "target";
+    return all_in_units ? NULL
+                        : "spreads the faults over 1T, so their start must be in T: write 'at: 0.4T', or list a fault "
+                          "with its own time for each target";
+}
+
+static void in_turn_check(struct loading *loading, const char *name, const struct tree_node *faults)
+{
+    for (guint i = 0; faults && faults->kind == TREE_LIST && i < faults->items->len; i++) {
+        const struct tree_node *fault = faults->items->pdata[i], *key = tree_key(fault, "in-turn");
+        if (key && in_turn_obstacle(fault))
+            problem_add(&loading->problems, key->at, "in the fault set '%s', 'in-turn' %s", name,
+                        in_turn_obstacle(fault));
+    }
 }
 
 /* ---- the targets ---- */
@@ -236,10 +284,20 @@ static GPtrArray *variant_trees(const struct loading *loading, const struct tree
     return trees;
 }
 
+/* The limit of T that one variant asks for. 0: none. */
+static int64_t unit_limit_ns(const struct tree_node *tree, const struct scenario *scenario, bool is_table)
+{
+    const struct tree_node *broker = tree_get(tree, "broker");
+    int64_t ns = is_table && scenario->broker.name ? REAL_UNIT_NS : 0;
+    if (tree_get(broker, "fault-length"))
+        g_free(value_duration(stored_tree_text(broker, "fault-length"), &ns));
+    return ns;
+}
+
 /* The example is the last variant that replicates its busiest queue. `*ret_short` is for the sets that need no
  * detector, and owns only its targets. False: a variant is invalid. */
 static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loading *loading,
-                     const struct tree_node *root, const char *const *sets)
+                     const struct tree_node *root, const char *const *sets, bool is_table)
 {
     g_autoptr(GPtrArray) trees = variant_trees(loading, root, sets);
     fit->variants = g_ptr_array_new_with_free_func(scenario_release);
@@ -248,8 +306,10 @@ static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loadin
         if (!scenario)
             return false;
         g_ptr_array_add(fit->variants, scenario);
+        fit->limit_ns = MAX(fit->limit_ns, unit_limit_ns(trees->pdata[i], scenario, is_table));
     }
-    fit->timing = fault_timing_fit(fit->variants, true);
+    fit->limit_ns = fit->limit_ns > 0 ? fit->limit_ns : NS_NEVER;
+    fit->timing = fault_timing_fit(fit->variants, fit->limit_ns);
     for (const char *const *set = loading->problems.sets; set && *set; set++)
         fit->keeps_duration |= g_str_has_prefix(*set, "duration=");
     guint example = trees->len - 1;
@@ -259,7 +319,8 @@ static bool fit_find(struct fit *fit, struct fit *ret_short, const struct loadin
     fit->example_scenario = fit->variants->pdata[example];
     fit->targets = targets_of(fit, fit->example_scenario);
     *ret_short = *fit;
-    ret_short->timing = fault_timing_fit(fit->variants, false);
+    ret_short->limit_ns = MIN(fit->limit_ns, SHORT_UNIT_NS);
+    ret_short->timing = fault_timing_fit(fit->variants, ret_short->limit_ns);
     ret_short->targets = targets_of(ret_short, fit->example_scenario);
     return true;
 }
@@ -315,7 +376,7 @@ static struct tree_node *node_fill(struct fit fit, const struct tree_node *node)
         return text_fill(&fit, node->text);
     struct tree_node *filled = tree_collection(node->kind, fit.targets->at);
     for (guint i = 0; i < tree_count(node); i++) {
-        fit.delays = g_strv_contains((const char *[]){"at", "from", "until", NULL}, tree_name_at(node, i));
+        fit.delays = is_start_or_end(tree_name_at(node, i));
         tree_put(filled, tree_name_at(node, i), node_fill(fit, tree_value_at(node, i)));
     }
     for (guint i = 0; node->kind == TREE_LIST && i < node->items->len; i++) {
@@ -507,14 +568,14 @@ static void variant_set_fit(struct fit fit, const struct scenario *scenario, str
 }
 
 /* Lists the variants that would get a shorter T alone, because their verdicts then depend on their rivals. */
-static void lengthening_note(const struct fit *fit, bool needs_detector, struct tree_node *root)
+static void lengthening_note(const struct fit *fit, struct tree_node *root)
 {
     const struct tree_node *variants = tree_get(root, "variants");
     struct tree_node *note = tree_collection(TREE_MAP, root->at);
     for (guint i = 0; i < tree_count(variants); i++) {
         g_autoptr(GPtrArray) alone = g_ptr_array_new();
         g_ptr_array_add(alone, fit->variants->pdata[i]);
-        int64_t unit_ns = fault_timing_fit(alone, needs_detector).unit_ns;
+        int64_t unit_ns = fault_timing_fit(alone, fit->limit_ns).unit_ns;
         g_autofree char *unit = duration_text(unit_ns);
         if (unit_ns < fit->timing.unit_ns)
             tree_put(tree_open(note, "alone"), tree_name_at(variants, i), tree_text(unit, root->at));
@@ -524,6 +585,15 @@ static void lengthening_note(const struct fit *fit, bool needs_detector, struct 
     if (tree_get(note, "alone"))
         tree_put(tree_open(root, "generated"), "lengthened", tree_copy(note));
     tree_free(note);
+}
+
+/* Records the T that the faults would have without their limit. */
+static void shortening_note(const struct fit *fit, struct tree_node *root)
+{
+    int64_t full_ns = fault_timing_fit(fit->variants, NS_NEVER).unit_ns;
+    g_autofree char *full = duration_text(full_ns);
+    if (full_ns > fit->timing.unit_ns)
+        tree_put(tree_open(root, "generated"), "shortened-from", tree_text(full, root->at));
 }
 
 /* The gate compares these, because the filled sets also change with the settings. */
@@ -560,7 +630,9 @@ static void sets_fit(struct loading *loading, const struct fit *long_fit, const 
         tree_put(sets, name, set_fit(loading, fit, set));
     }
     if (longest)
-        lengthening_note(longest, longest == long_fit, root);
+        lengthening_note(longest, root);
+    if (longest == long_fit)
+        shortening_note(long_fit, root);
 }
 
 bool fault_templates_fit(struct loading *loading, struct tree_node *root, struct tree_node *rows,
@@ -568,12 +640,16 @@ bool fault_templates_fit(struct loading *loading, struct tree_node *root, struct
 {
     const struct tree_node *written = tree_get(root, "fault-sets");
     bool any = false;
-    for (guint i = 0; i < tree_count(written); i++)
-        any |= set_is_template(tree_value_at(written, i)) || set_needs_catch_up(tree_value_at(written, i));
+    for (guint i = 0; i < tree_count(written); i++) {
+        const struct tree_node *set = tree_value_at(written, i);
+        any |= set_is_template(set) || set_needs_catch_up(set);
+        in_turn_check(loading, tree_name_at(written, i), tree_get(set, "prepare"));
+        in_turn_check(loading, tree_name_at(written, i), tree_get(set, "faults"));
+    }
     if (!any)
-        return true;
+        return !problems_any(&loading->problems);
     struct fit fit = {0}, short_fit = {0};
-    bool valid = fit_find(&fit, &short_fit, loading, root, sets);
+    bool valid = fit_find(&fit, &short_fit, loading, root, sets, rows != NULL);
     if (valid && !rows)
         templates_note(root);
     if (valid) {

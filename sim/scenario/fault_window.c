@@ -13,7 +13,6 @@ enum {
     WINDOW_UNITS = 4,       /* the faults end after about half of a window, which leaves time to recover */
     DRAIN_UNITS = 4,
 };
-#define SHORT_UNIT_NS (10 * NS_PER_S) /* for faults that no detector has to notice */
 #define UNIT_MAX_NS (86400 * NS_PER_S)
 
 /* The standard faults strike between these two times, and most of them last for 1T. */
@@ -93,11 +92,9 @@ static int64_t failover_ns(const struct scenario *scenario)
     return ns_later(ns, ns_later(variate_mean(&scenario->boot_time), NS_PER_S));
 }
 
-static int64_t unit_ns(const struct scenario *scenario, bool needs_detector)
+static int64_t unit_ns(const struct scenario *scenario, int64_t limit_ns)
 {
-    double ns = (double)failover_ns(scenario);
-    if (!needs_detector)
-        ns = fmin(ns, (double)MAX(SHORT_UNIT_NS, failover_after_kill_ns(scenario)));
+    double ns = fmin((double)failover_ns(scenario), (double)MAX(limit_ns, failover_after_kill_ns(scenario)));
     for (uint32_t i = 0; i < scenario->producer_count; i++)
         if (scenario->producers[i].stage == 0 && scenario->producers[i].job.sets_service)
             ns = fmax(ns, JOBS_PER_UNIT * (double)variate_mean(&scenario->producers[i].job.service));
@@ -175,12 +172,12 @@ static struct fault_timing earlier_load_skip(struct fault_timing timing, const G
     return timing;
 }
 
-struct fault_timing fault_timing_fit(const GPtrArray *variants, bool needs_detector)
+struct fault_timing fault_timing_fit(const GPtrArray *variants, int64_t limit_ns)
 {
     struct peak_search search = {.variants = variants, .load_end_ns = NS_NEVER};
     for (guint i = 0; i < variants->len; i++) {
         const struct scenario *scenario = variants->pdata[i];
-        search.best.unit_ns = MAX(search.best.unit_ns, unit_ns(scenario, needs_detector));
+        search.best.unit_ns = MAX(search.best.unit_ns, unit_ns(scenario, limit_ns));
         search.earliest_ns = MAX(search.earliest_ns, scenario->warm_up_ns);
         search.load_end_ns = MIN(search.load_end_ns, offered_until_ns(scenario));
     }

@@ -25,9 +25,9 @@ struct fault_window {
 
 /* In all of these, `variants` has at least one struct scenario. */
 
-/* T outlasts the slowest failover, or only the one after a kill if the faults need no detector. The start puts the
- * faults at the peak of the load. */
-struct fault_timing fault_timing_fit(const GPtrArray *variants, bool needs_detector);
+/* T outlasts the slowest failover, unless that takes longer than `limit_ns`. It is always enough for the jobs, and for
+ * a failover after a kill. The start puts the faults at the peak of the load. */
+struct fault_timing fault_timing_fit(const GPtrArray *variants, int64_t limit_ns);
 /* The period in which the standard faults are active, in the time of the rate curves and traces. */
 struct load_period fault_timing_faults(struct fault_timing timing);
 

@@ -61,6 +61,7 @@ static const struct example {
     {IN_FIGURES, "labels", .value = "{lost: Losses}"},
     {IN_BROKER, "dir", .value = "brokers/nats"},
     {IN_BROKER, "config", .value = "['max_payload: 2MB']"},
+    {IN_BROKER, "fault-length", .value = "1m"},
     {IN_BROKER, "workload", .value = "keys"},
     {IN_BROKER, "known", .value = "{purge: [{symptom: lost, log: purge}]}"},
     {IN_PROGRAM, "message-id", .value = "order.number"},

@@ -79,6 +79,16 @@ static void files_check(struct loading *loading, const struct tree_node *root)
     }
 }
 
+/* fault_templates.c applies it. */
+static void fault_length_check(struct loading *loading, const struct tree_node *length)
+{
+    const char *text = length != NULL ? bind_text(loading, length, "fault-length") : NULL;
+    int64_t ns = 0;
+    g_autofree char *problem = text != NULL ? value_duration(text, &ns) : NULL;
+    if (text != NULL && (problem != NULL || ns == 0))
+        problem_add(&loading->problems, length->at, "'fault-length' takes a duration above 0, such as 1m");
+}
+
 void load_broker(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *section = tree_get(root, "broker");
@@ -98,6 +108,7 @@ void load_broker(struct loading *loading, const struct tree_node *root)
         broker->dir = scenario_broker_dir(loading->directory, written);
     if (config != NULL)
         broker->config = config_read(loading, config);
+    fault_length_check(loading, tree_get(section, "fault-length"));
     if (real_keys_check != NULL && !problems_any(&loading->problems))
         real_keys_check(loading->scenario, section, &loading->problems);
     if (dir != NULL && dir->at.source > 0) /* --broker-dir has its own error */

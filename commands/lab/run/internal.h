@@ -89,6 +89,7 @@ struct sweep {
     guint expected;
     struct deciding *deciding; /* NULL: it is a matrix */
     struct provisional provisional;
+    GPtrArray *predictions; /* of a table on a real broker: the simulated twin of each experiment; otherwise NULL */
 };
 
 /* The worst exit status of these variants or points. */
@@ -109,6 +110,23 @@ bool matrix_is_possible(const struct scenario *base, const GPtrArray *variants);
 void matrix_json(struct json *json, const struct sweep *sweep);
 /* The status, or UNSURE if it is PASS although a design or a fault set could not run. */
 int status_with_skipped(int status, const struct scenario *base, const GPtrArray *variants);
+
+/* ---- matrix_real.c: a table on a real broker ---- */
+
+/* --replication and --faults depend on the profile, so a real broker needs its own before they apply. `scenarios` were
+ * loaded without it. Adds the arguments of --set (char*) with which to load them again. Returns the exit status. */
+int real_profiles_choose(const GPtrArray *scenarios, const struct input_options *input, GPtrArray *sets);
+/* Skips the cells that the broker cannot run, unless no failure would be left. Returns the exit status. */
+int real_cells_skip(const GPtrArray *variants);
+/* Prints the expected CPU time of the real cells among `points`, if there are any. */
+void real_cost_say(const GPtrArray *points, const struct request *request);
+/* Whether no run of these cells has even started its cluster. */
+bool real_cells_all_failed(const GPtrArray *experiments);
+
+/* ---- matrix_prediction.c ---- */
+
+/* Sets sweep->predictions if one of `points` is real. False: it was interrupted. */
+bool predictions_run(struct sweep *sweep, const GPtrArray *points);
 
 /* ---- matrix_rounds.c ---- */
 

@@ -46,7 +46,7 @@ static char *untested_reason(const struct experiment *experiment)
                : g_strdup_printf("a fault had no effect in %" G_GUINT64_FORMAT " of the runs", missed);
 }
 
-static void cell_fill(struct cell *cell, const struct experiment *experiment)
+void cell_fill(struct cell *cell, const struct experiment *experiment)
 {
     cell->experiment = experiment;
     cell->untested = untested_reason(experiment);
@@ -59,6 +59,13 @@ static void cell_fill(struct cell *cell, const struct experiment *experiment)
             g_array_append_val(cell->values[id], value);
         }
     }
+}
+
+void cell_clear(struct cell *cell)
+{
+    g_free(cell->untested);
+    for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++)
+        g_clear_pointer(&cell->values[id], g_array_unref);
 }
 
 const char *set_name(const struct cells *cells, guint set)
@@ -99,11 +106,8 @@ static struct cells cells_fill(const struct sweep *sweep)
 
 void cells_clear(struct cells *cells)
 {
-    for (guint i = 0; i < cells->sets * cells->variants; i++) {
-        g_free(cells->all[i].untested);
-        for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++)
-            g_clear_pointer(&cells->all[i].values[id], g_array_unref);
-    }
+    for (guint i = 0; i < cells->sets * cells->variants; i++)
+        cell_clear(&cells->all[i]);
     for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++)
         g_free(cells->p_values[id]);
     g_free(cells->all);

@@ -22,6 +22,8 @@ struct cells {
     double *p_values[MATRIX_MEASURES]; /* by cell and other variant: of the claim that the cell is worse; or NAN */
 };
 
+void cell_fill(struct cell *cell, const struct experiment *experiment);
+void cell_clear(struct cell *cell);
 /* Of the judged experiments of the sweep. */
 struct cells cells_of(const struct sweep *sweep);
 void cells_clear(struct cells *cells);
@@ -42,6 +44,18 @@ bool pair_is_ranked(const struct cells *cells, guint set, const struct cell *cel
                     enum matrix_measure id);
 /* `other` is a variant in the cell's row. */
 bool is_significantly_worse(const struct cells *cells, const struct cell *cell, guint other, enum matrix_measure id);
+
+/* ---- matrix_prediction.c ---- */
+
+struct agreement {
+    guint compared, agreeing; /* cells */
+};
+
+/* Writes the member `prediction` of a real cell, and counts the cell. */
+void cell_prediction_json(struct json *json, const struct sweep *sweep, const struct cell *cell,
+                          struct agreement *agreement);
+/* Writes the member `agreement` of a table that has predictions. */
+void agreement_json(struct json *json, const struct sweep *sweep, struct agreement agreement);
 
 /* ---- matrix_seeds.c ---- */
 

@@ -19,6 +19,8 @@ int real_adopt(struct scenario **scenario, const struct request *request, bool p
 /* The same for the scenario of a reproducer, which has all its values. If this version refuses them, those of the
  * stored profile give way to its own. */
 int real_readmit(struct scenario **scenario, bool quiet);
+/* The first step of real_prepare(), after which real_engine.find() is allowed for the scenario and its points. */
+int real_brokers_find(const struct scenario *scenario);
 /* Whether these functions would refuse a key or a fault. It prints nothing. */
 bool real_refuses(const struct world_shape *shape);
 /* Writes the member `ask`, with which a report words the command that runs this simulated scenario on the broker of

@@ -56,8 +56,12 @@ void real_commands_list(GPtrArray *lines, const char *file, const struct tree_no
         commands_add(lines, "a role runs", tree_get(role, "command"));
 }
 
+/* A command can check a file in several steps, but prints each line once. */
 void real_commands_print(const GPtrArray *lines, const char *file)
 {
+    static GHashTable *printed;
+    printed = printed != NULL ? printed : g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     for (guint i = 0; i < lines->len; i++)
-        cli_say(stderr, "%s: note: %s\n", file, (const char *)lines->pdata[i]);
+        if (g_hash_table_add(printed, g_strconcat(file, ":", lines->pdata[i], NULL)))
+            cli_say(stderr, "%s: note: %s\n", file, (const char *)lines->pdata[i]);
 }

@@ -81,6 +81,11 @@ static int brokers_find(const struct scenario *scenario, bool is_stored, bool pr
     return status;
 }
 
+int real_brokers_find(const struct scenario *scenario)
+{
+    return brokers_find(scenario, false, false);
+}
+
 /* ---- the profile ---- */
 
 /* The profile that suits all parts; NULL: there is none. */

@@ -38,6 +38,8 @@ void generated_json(struct json *json, const struct scenario *base)
         json_string(json, "time_unit", longest_unit(sets));
         json_string(json, "leader", stored_tree_text(generated, "leader"));
     }
+    if (tree_get(generated, "shortened-from") != NULL)
+        json_string(json, "time_unit_full", stored_tree_text(generated, "shortened-from"));
     if (tree_get(generated, "lengthened") != NULL) {
         json_string(json, "time_unit_for", stored_tree_text(tree_get(generated, "lengthened"), "for"));
         texts_json(json, "time_unit_alone", tree_get(tree_get(generated, "lengthened"), "alone"));

@@ -168,11 +168,21 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
                            experiment->scenario->heal ? "load phase" : "run");
 }
 
+/* A real broker has so few runs that each must have all faults of a named set. */
+static char *vacuous_real_run(const struct experiment *experiment)
+{
+    const struct scenario *scenario = experiment->scenario;
+    for (guint i = 0; scenario_is_real(scenario) && scenario->has_fault_set && i < experiment->results->len; i++)
+        if (!run_counts(scenario, result_at(experiment, i)))
+            return g_strdup_printf("a fault did not occur in seed %" G_GUINT64_FORMAT, result_at(experiment, i)->seed);
+    return NULL;
+}
+
 static char *vacuous_fault(const struct experiment *experiment)
 {
     int fault = experiment_missed_fault(experiment);
     if (fault < 0)
-        return experiment_met_no_job(experiment) ? g_strdup("the faults met no job") : NULL;
+        return experiment_met_no_job(experiment) ? g_strdup("the faults met no job") : vacuous_real_run(experiment);
     g_autofree char *reason = skipped_text(experiment, (guint)fault);
     return g_strdup_printf("the fault '%s' never occurred: %s", experiment->scenario->faults[fault].name, reason);
 }

@@ -6,6 +6,7 @@
 
 #include <unistd.h>
 
+#include "sim/scenario/fault_sets.h"
 #include "sim/scenario/yaml_tree.h"
 
 enum { RECENT_MAX = 16 };
@@ -27,6 +28,7 @@ static struct {
     GCond ended;
     GQueue recent, underway; /* the oldest first */
     guint64 bytes;           /* that the runs under way may need */
+    gint failed_cells;       /* runs of a table that have no result */
 } runs;
 
 /* ---- recent runs ---- */
@@ -109,6 +111,12 @@ void real_problem_say(guint64 seed, const char *problem)
         cli_say(stderr, "%s\n", *line);
 }
 
+/* A cell of a table reports a run without a result, and the other cells go on. */
+static bool is_cell(const struct world_shape *shape)
+{
+    return point_fault_set(shape->scenario) != NULL;
+}
+
 static struct real_outcome *outcome_make(const struct world_shape *shape, guint64 seed, unsigned wishes,
                                          char **ret_problem)
 {
@@ -119,7 +127,9 @@ static struct real_outcome *outcome_make(const struct world_shape *shape, guint6
     underway_begin(&run);
     struct real_outcome *outcome = real_engine.perform(shape, seed, underway_watch, &run, ret_problem);
     underway_end(&run);
-    if (outcome == NULL && (wishes & REAL_TENTATIVE) == 0 && cli_abandon())
+    if (outcome != NULL || (wishes & REAL_TENTATIVE) != 0)
+        return outcome;
+    if (is_cell(shape) ? !cli_interrupted() && g_atomic_int_add(&runs.failed_cells, 1) == 0 : cli_abandon())
         real_problem_say(seed, *ret_problem);
     return outcome;
 }
@@ -134,6 +144,7 @@ static struct tree_node *tree_for_cluster(const struct scenario *scenario)
         tree_remove(tree, idle[i]);
     tree_put(tree, "name", tree_text("run", tree->at));
     tree_remove(tree_get(tree, "broker"), "dir");
+    tree_remove(tree_get(tree, "broker"), "fault-length");
     return tree;
 }
 
@@ -165,7 +176,7 @@ struct run_result *real_run(const struct world_shape *shape, guint64 seed, unsig
     gint64 began_us = g_get_monotonic_time();
     bool is_new = false;
     struct recent *recent = recent_get(shape, seed, wishes, &is_new, &problem);
-    if (recent == NULL && (wishes & REAL_MAY_CUT) != 0)
+    if (recent == NULL && (wishes & REAL_MAY_CUT) != 0 && (!is_cell(shape) || cli_interrupted()))
         return NULL;
     struct run_result *result = real_engine.judge(shape, seed, recent != NULL ? recent->outcome : NULL);
     result->wall_us = g_get_monotonic_time() - began_us;

@@ -13,7 +13,6 @@
 
 #define SEEDS 200
 #define CALM_SEEDS 5
-#define TAIL 0.05
 #define BUSY_SHARE 0.9
 #define BUSY_LATE_NS (100 * NS_PER_MS)
 
@@ -249,7 +248,7 @@ void prediction_simulate(struct prediction *prediction, const struct request *re
     for (guint i = 0; i < prediction->rows->len; i++) {
         struct prediction_row *row = row_at(prediction, i);
         g_autofree double *values = queue_values(experiment, row->queue, row->measure);
-        row->predicted = spread_of(values, prediction->seeds, TAIL);
+        row->predicted = spread_of(values, prediction->seeds, PREDICTION_TAIL);
     }
     experiment_free(experiment);
     if (here.fault_count > 0)

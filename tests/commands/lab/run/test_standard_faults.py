@@ -89,3 +89,18 @@ def test_the_table_has_the_numbers_of_separate_comparisons(crashq):
             for cell, number in zip(row["cells"], numbers.split()):
                 digit = 10 ** -len(number.partition(".")[2])
                 assert cell[key]["blamed"] == pytest.approx(float(number), abs=0.51 * digit, rel=0.001), (row["name"], key)
+
+
+@pytest.mark.parametrize("fault, words", [
+    ("at: 5s, kill: $replicas, in-turn: true", "must be in T"),
+    ("at: uniform(0.4T..9s), kill: $replicas, in-turn: true", "must be in T"),
+    ("every: 1T, kill: $replicas, in-turn: true", "must be in T"),
+    ("at: 0.4T, kill: all, in-turn: true", "needs the target"),
+    ("at: 0.4T, kill: $zone, in-turn: true", "needs the target"),
+    ("at: 5s, kill: all, in-turn: true", "needs the target"),
+    ("at: 0.4T, kill: $replicas, in-turn: sometimes", "can only be true")])
+def test_in_turn_is_rejected_where_it_would_have_no_effect(crashq, fault, words):
+    scenario = ("duration: 20s\ncluster: {nodes: 3}\nqueues: {q: {replication: quorum}}\nproducers: {p: {queue: q, rate: 5/s}}\n"
+                f"fault-sets:\n  mine: [{{{fault}, restart: 1s}}]\n")
+    error = crashq("compare", crashq.write("s.yaml", scenario), "--faults=mine", status=2).stderr
+    assert "s.yaml:6:" in error and words in error
