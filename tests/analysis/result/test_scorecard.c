@@ -89,6 +89,21 @@ static void a_stored_scorecard_keeps_the_worst_run_and_the_rows_without_a_value(
     assert_words(score_cell(&card, SCORE_PUBLISH_OUTAGE), "not measured");
 }
 
+/* As on a real broker, which has `outage.work.longest` but no `availability.work.uptime`. */
+static void delivery_keeps_its_value_if_failing_work_was_not_measured(void **state)
+{
+    (void)state;
+    struct scorecard card = scorecard_read(NULL);
+    card.scores[SCORE_DELIVERY_AVAILABILITY].value.centre = 0.6;
+    card.scores[SCORE_DELIVERY_OUTAGE].value.centre = 8;
+    card.scores[SCORE_WORK_OUTAGE].value.centre = 9;
+    scorecard_until_success(&card);
+    assert_true(card.scores[SCORE_DELIVERY_OUTAGE].value.centre == 9);
+    assert_true(card.scores[SCORE_DELIVERY_AVAILABILITY].value.centre == 0.6);
+    assert_string_equal(score_path(&card, 1, SCORE_DELIVERY_AVAILABILITY), "availability.delivery.uptime");
+    assert_string_equal(score_path(&card, 1, SCORE_DELIVERY_OUTAGE), "outage.work.longest");
+}
+
 static struct scorecard card_with(double confirm_s, double outage_s)
 {
     struct scorecard card = scorecard_read(NULL);
@@ -118,6 +133,7 @@ int main(void)
         cmocka_unit_test(a_rounded_bound_stays_true),
         cmocka_unit_test(seconds_of_an_outage_come_before_milliseconds_of_latency),
         cmocka_unit_test(a_stored_scorecard_keeps_the_worst_run_and_the_rows_without_a_value),
+        cmocka_unit_test(delivery_keeps_its_value_if_failing_work_was_not_measured),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
