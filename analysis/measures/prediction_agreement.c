@@ -1,5 +1,4 @@
-/* Decides whether a prediction of the simulator agrees with a measurement on a real broker. They agree if the measured
- * median is in the predicted range, or if the medians differ by at most 20 % or 0.2 s. */
+/* See prediction_agreement.h. */
 #include "analysis/measures/prediction_agreement.h"
 
 #include <math.h>
@@ -10,6 +9,9 @@
 
 #define NEAR_SHARE 0.2
 #define NEAR_S 0.2
+#define CLEAR_FACTOR 2
+#define CLEAR_S 1
+#define CLEAR_COUNT 3
 
 struct spread spread_of(const double *values, size_t count, double tail)
 {
@@ -30,6 +32,13 @@ bool agreement_holds(enum measure_unit unit, const struct spread *predicted, dou
 {
     double near = fmax(NEAR_SHARE * measured, unit == MEASURE_SECONDS ? NEAR_S : 0);
     return (measured >= predicted->low && measured <= predicted->high) || fabs(predicted->median - measured) <= near;
+}
+
+bool prediction_clearly_differs(enum measure_unit unit, const struct spread *predicted, double measured)
+{
+    double more = fmax(predicted->median, measured), less = fmin(predicted->median, measured);
+    return (measured < predicted->low || measured > predicted->high) && more > CLEAR_FACTOR * less &&
+           more - less > (unit == MEASURE_SECONDS ? CLEAR_S : CLEAR_COUNT);
 }
 
 double agreement_factor(enum measure_unit unit, const struct spread *predicted, double measured)

@@ -11,7 +11,7 @@
 
 #define DIFFERS_LEGEND                                                                                                 \
     MATRIX_DIFFERS                                                                                                     \
-    ": an unpredicted loss, or a real median outside the simulated range and over 20 % and 0.2 s from its median."
+    ": an unpredicted loss, or a real median outside the simulated range and off by more than a factor of 2."
 
 /* ---- the table ---- */
 
@@ -51,6 +51,14 @@ static void heads_add(struct page_table *table, const struct fault_matrix *matri
         cell_add(table, MATRIX_HEADS);
 }
 
+static bool cost_is_measured(const struct fault_matrix *matrix, enum matrix_measure cost)
+{
+    for (guint variant = 0; variant < matrix->variants; variant++)
+        if (!isnan(matrix_estimate(matrix, matrix->calm, variant, cost).centre))
+            return true;
+    return false;
+}
+
 static void costs_add(struct page_table *table, const struct fault_matrix *matrix)
 {
     table->second_head = page_table_rows(table);
@@ -58,6 +66,8 @@ static void costs_add(struct page_table *table, const struct fault_matrix *matri
     for (guint variant = 0; variant < matrix->variants; variant++)
         cell_add(table, matrix_variant(matrix, variant));
     for (enum matrix_measure cost = MATRIX_IMPACTS; cost < MATRIX_COSTS_END; cost++) {
+        if (!cost_is_measured(matrix, cost))
+            continue;
         cell_add(table, matrix_rows[cost].words);
         for (guint variant = 0; variant < matrix->variants; variant++)
             cell_take(table, matrix_value_words(matrix, matrix->calm, variant, cost));

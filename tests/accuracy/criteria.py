@@ -2,7 +2,7 @@
 from dataclasses import dataclass
 from statistics import median
 
-SAMPLE = {"nats": range(1, 43), "rabbitmq": range(1, 13), "kafka": range(1, 13)}  # the systems, each with two real seeds
+SAMPLE = {"nats": range(43, 85), "rabbitmq": range(1, 13), "kafka": range(1, 13)}  # the systems, each with two real seeds
 SIMULATED_SEED, SIMULATED_RUNS = 1000001, 11  # no real run has these seeds, so none shares their arrival times
 
 

@@ -1,6 +1,5 @@
-/* Simulates each cell of a table that runs on a real broker, and compares the four numbers that a cell shows. The rule
- * is that of `crashq live` (prediction_agreement.h). The simulator gets the cell's own scenario, so --broker none
- * reproduces the prediction. */
+/* Simulates each cell of a table that runs on a real broker, and compares the four numbers that a cell shows. The
+ * simulator gets the cell's own scenario, so --broker none reproduces the prediction. */
 #include <math.h>
 
 #include "analysis/measures/prediction_agreement.h"
@@ -56,12 +55,16 @@ struct impact { /* of a cell in one measure; more is worse */
     bool occurs;           /* in any run */
 };
 
-/* Availability is compared as seconds of downtime. As a share, 85 % would be within a fifth of 100 %. */
-static struct impact impact_of(const struct cell *cell, enum matrix_measure id, double tail)
+static double window_seconds(const struct cell *cell)
 {
     const struct scenario *scenario = cell->experiment->scenario;
-    double window_s = in_seconds(scenario->duration_ns - scenario_publish_warm_up_ns(scenario));
-    double factor = id == MATRIX_AVAILABILITY ? window_s : 1;
+    return in_seconds(scenario->duration_ns - scenario_publish_warm_up_ns(scenario));
+}
+
+/* Availability is compared as seconds of downtime. As a share, 60 % would be within a factor of 2 of 100 %. */
+static struct impact impact_of(const struct cell *cell, enum matrix_measure id, double tail)
+{
+    double factor = id == MATRIX_AVAILABILITY ? window_seconds(cell) : 1;
     guint runs = cell->values[id]->len;
     g_autofree double *values = g_new(double, runs), *highs = g_new(double, runs);
     bool occurs = false;
@@ -72,6 +75,14 @@ static struct impact impact_of(const struct cell *cell, enum matrix_measure id, 
         occurs |= measure.value > 0;
     }
     return (struct impact){spread_of(values, runs, tail), spread_of(highs, runs, 0).median, occurs};
+}
+
+/* The downtimes of 50 % and 10 % availability are within a factor of 2. */
+static bool uptime_differs(double window_s, struct spread predicted_down, double measured_down)
+{
+    struct spread up = {window_s - predicted_down.median, window_s - predicted_down.high,
+                        window_s - predicted_down.low};
+    return prediction_clearly_differs(MEASURE_SECONDS, &up, window_s - measured_down);
 }
 
 /* Writes the member `agrees`, unless a side has no value. Returns false only if the two disagree. */
@@ -85,7 +96,10 @@ static bool measure_compare(struct json *json, const struct cell *real, const st
     bool bounds_overlap =
         measured.median_at_most >= predicted.spread.median && predicted.median_at_most >= measured.spread.median;
     bool misses_loss = id == MATRIX_LOST && measured.occurs && !predicted.occurs; /* a median can hide it */
-    bool agrees = !misses_loss && (bounds_overlap || agreement_holds(unit, &predicted.spread, measured.spread.median));
+    bool differs = prediction_clearly_differs(unit, &predicted.spread, measured.spread.median);
+    if (id == MATRIX_AVAILABILITY)
+        differs |= uptime_differs(window_seconds(real), predicted.spread, measured.spread.median);
+    bool agrees = !misses_loss && (bounds_overlap || !differs);
     json_bool(json, "agrees", agrees);
     return agrees;
 }

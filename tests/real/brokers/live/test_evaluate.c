@@ -336,6 +336,19 @@ static void a_prediction_agrees_within_its_range_or_near_the_measurement(G_GNUC_
     assert_true(agreement_factor(MEASURE_COUNT, &ten, 0) == 10 && agreement_factor(MEASURE_SECONDS, &none, 1) == 5);
 }
 
+static void a_clear_difference_exceeds_the_range_a_factor_and_a_gap(G_GNUC_UNUSED void **state)
+{
+    const struct spread wide = {5, 1, 30}, ten = {10, 10, 10}, none = {0, 0, 0};
+    assert_false(prediction_clearly_differs(MEASURE_COUNT, &wide, 30));
+    assert_true(prediction_clearly_differs(MEASURE_COUNT, &wide, 31));
+    for (int measured = 1; measured < 30; measured++)
+        assert_int_equal(prediction_clearly_differs(MEASURE_SECONDS, &ten, measured), measured < 5 || measured > 20);
+    assert_false(prediction_clearly_differs(MEASURE_COUNT, &none, 3));
+    assert_true(prediction_clearly_differs(MEASURE_COUNT, &none, 4));
+    assert_false(prediction_clearly_differs(MEASURE_SECONDS, &none, 1));
+    assert_true(prediction_clearly_differs(MEASURE_SECONDS, &none, 1.1));
+}
+
 /* ---- a queue that does not return ---- */
 
 static void scenario_is(const char *text)
@@ -596,6 +609,7 @@ int main(void)
         JUDGED(no_witness_counts_the_rejection_of_a_dead_letter),
         cmocka_unit_test(a_changed_payload_names_no_message),
         cmocka_unit_test(a_prediction_agrees_within_its_range_or_near_the_measurement),
+        cmocka_unit_test(a_clear_difference_exceeds_the_range_a_factor_and_a_gap),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
