@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/report/audit_matrix.h"
+#include "analysis/report/audit_figures.h"
 
 enum { LINES_SHOWN_MAX = 8, FILE_BYTES_MAX = 20000 };
 #define GROWTH_MIN 1.2
@@ -13,24 +13,24 @@ enum { LINES_SHOWN_MAX = 8, FILE_BYTES_MAX = 20000 };
 enum effect { EFFECT_NONE, EFFECT_REMOVED, EFFECT_LEFT, EFFECT_ADDED, EFFECTS };
 
 /* By more than the time between two messages, or than chance. */
-static bool has_grown(struct matrix_figure before, struct matrix_figure after, size_t harm)
+static bool has_grown(struct audit_figure before, struct audit_figure after, size_t harm)
 {
-    if (matrix_harms[harm].unit == MEASURE_SECONDS)
+    if (audit_harms[harm].unit == MEASURE_SECONDS)
         return !before.at_least && after.value > GROWTH_MIN * before.value + 1;
     return after.value - before.value > 3 * sqrt(after.value + before.value);
 }
 
 /* An outage of the only node counts as a risk if the plan ends that excuse. A harm below the limit of a risk is added
  * if the summary shows its growth. */
-static enum effect effect_of(const struct matrix *matrix, const struct matrix_row *row, guint failure, size_t harm)
+static enum effect effect_of(const struct audit_figures *audit, const struct audit_row *row, guint failure, size_t harm)
 {
-    struct matrix_figure before = row->figures[SIDE_NOW][failure][harm], after = row->figures[SIDE_PLAN][failure][harm];
-    bool counted = before.finding >= MATRIX_ONLY_NODE;
-    if (after.finding == MATRIX_RISK)
+    struct audit_figure before = row->figures[SIDE_NOW][failure][harm], after = row->figures[SIDE_PLAN][failure][harm];
+    bool counted = before.finding >= FIGURE_ONLY_NODE;
+    if (after.finding == FIGURE_RISK)
         return counted && !has_grown(before, after, harm) ? EFFECT_LEFT : EFFECT_ADDED;
     if (counted && after.finding != before.finding)
         return EFFECT_REMOVED;
-    bool shown = after.finding == MATRIX_HARMLESS && has_grown(matrix_worst(matrix, row, SIDE_NOW, harm), after, harm);
+    bool shown = after.finding == FIGURE_HARMLESS && has_grown(audit_worst(audit, row, SIDE_NOW, harm), after, harm);
     return shown ? EFFECT_ADDED : EFFECT_NONE;
 }
 
@@ -39,24 +39,24 @@ struct balance {
     GString *words[EFFECTS]; /* the worst figure of each harm */
 };
 
-static void balance_add(struct balance *balance, const struct matrix *matrix, size_t harm)
+static void balance_add(struct balance *balance, const struct audit_figures *audit, size_t harm)
 {
-    struct matrix_tally worst[EFFECTS] = {0};
-    for (guint i = 0; i < matrix->rows->len * matrix->failures->len; i++) {
-        const struct matrix_row *row = matrix_row(matrix, i / matrix->failures->len);
-        guint failure = i % matrix->failures->len;
-        enum effect effect = effect_of(matrix, row, failure, harm);
-        struct matrix_figure after = row->figures[SIDE_PLAN][failure][harm];
-        if (effect != EFFECT_NONE && row->figures[SIDE_NOW][failure][harm].finding >= MATRIX_ONLY_NODE)
+    struct audit_tally worst[EFFECTS] = {0};
+    for (guint i = 0; i < audit->rows->len * audit->failures->len; i++) {
+        const struct audit_row *row = audit_row(audit, i / audit->failures->len);
+        guint failure = i % audit->failures->len;
+        enum effect effect = effect_of(audit, row, failure, harm);
+        struct audit_figure after = row->figures[SIDE_PLAN][failure][harm];
+        if (effect != EFFECT_NONE && row->figures[SIDE_NOW][failure][harm].finding >= FIGURE_ONLY_NODE)
             balance->risks += row->queues->len;
         balance->removed += effect == EFFECT_REMOVED ? row->queues->len : 0;
         if (worst[effect].queue == NULL || after.value > worst[effect].worst.value)
-            worst[effect] = (struct matrix_tally){
-                .worst = after, .queue = row->queues->pdata[0], .failure = matrix->failures->pdata[failure]};
+            worst[effect] = (struct audit_tally){
+                .worst = after, .queue = row->queues->pdata[0], .failure = audit->failures->pdata[failure]};
     }
     for (enum effect effect = EFFECT_LEFT; effect < EFFECTS; effect++) {
         GString *text = balance->words[effect];
-        g_autofree char *words = harm_words(worst[effect].worst, &matrix_harms[harm], matrix_harms[harm].words);
+        g_autofree char *words = harm_words(worst[effect].worst, &audit_harms[harm], audit_harms[harm].words);
         if (worst[effect].queue != NULL)
             g_string_append_printf(text, "%s%s%s in %s (%s)", text->len > 0 ? ", " : "",
                                    worst[effect].worst.at_least ? "" : "up to ", words, worst[effect].queue,
@@ -86,14 +86,14 @@ static void corrections_append(GString *text, const struct subject *subject)
         g_string_append(text, " You need to decide how to fix the misconfigurations.");
 }
 
-void audit_plan_answer_add(const struct subject *subject, const struct matrix *matrix)
+void audit_plan_answer_add(const struct subject *subject, const struct audit_figures *audit)
 {
     guint risks = 0, steps = field_count(subject->result, "plan.steps");
     g_autoptr(GString) left = g_string_new(NULL), added = g_string_new(NULL), text = g_string_new(NULL);
     struct balance balance = {.words = {[EFFECT_LEFT] = left, [EFFECT_ADDED] = added}};
-    for (size_t harm = 0; harm < MATRIX_HARMS; harm++) {
-        risks += matrix_tally(matrix, SIDE_NOW, &matrix_harms[harm]).risks;
-        balance_add(&balance, matrix, harm);
+    for (size_t harm = 0; harm < AUDIT_HARMS; harm++) {
+        risks += audit_tally(audit, SIDE_NOW, &audit_harms[harm]).risks;
+        balance_add(&balance, audit, harm);
     }
     if (steps == 0) {
         if (risks > 0 && field_is(subject->result, "planned", "true") &&
@@ -141,36 +141,36 @@ static void lines_append(const struct subject *subject, GString *text, const cha
         g_string_append_printf(text, "\n%-7sand %u more, which 'crashq audit --all' prints", "", count - shown);
 }
 
-static const struct matrix_row *row_of(const struct matrix *matrix, const char *queue)
+static const struct audit_row *row_of(const struct audit_figures *audit, const char *queue)
 {
-    for (guint i = 0; i < matrix->rows->len; i++)
-        if (g_ptr_array_find_with_equal_func(matrix_row(matrix, i)->queues, queue, g_str_equal, NULL))
-            return matrix_row(matrix, i);
+    for (guint i = 0; i < audit->rows->len; i++)
+        if (g_ptr_array_find_with_equal_func(audit_row(audit, i)->queues, queue, g_str_equal, NULL))
+            return audit_row(audit, i);
     return NULL;
 }
 
 /* "770 → 0 messages lost in metrics (power-loss)", with the figures of the table. Other steps can have a share in
  * this gain, or can cause the harm that this one prevents. */
-static void gain_append(GString *text, const struct matrix *matrix, struct json_object *gain)
+static void gain_append(GString *text, const struct audit_figures *audit, struct json_object *gain)
 {
-    const struct matrix_harm *harm = matrix_harm_named(field_text(gain, "harm"));
-    const struct matrix_row *row = row_of(matrix, field_text(gain, "queue"));
+    const struct audit_harm *harm = audit_harm_named(field_text(gain, "harm"));
+    const struct audit_row *row = row_of(audit, field_text(gain, "queue"));
     guint failure;
     if (harm == NULL || row == NULL ||
-        !g_ptr_array_find_with_equal_func(matrix->failures, field_text(gain, "failure"), g_str_equal, &failure))
+        !g_ptr_array_find_with_equal_func(audit->failures, field_text(gain, "failure"), g_str_equal, &failure))
         return;
-    size_t column = (size_t)(harm - matrix_harms);
-    struct matrix_figure before = row->figures[SIDE_NOW][failure][column];
-    struct matrix_figure after = row->figures[SIDE_PLAN][failure][column];
-    struct matrix_figure worst = matrix_worst(matrix, row, SIDE_PLAN, column);
+    size_t column = (size_t)(harm - audit_harms);
+    struct audit_figure before = row->figures[SIDE_NOW][failure][column];
+    struct audit_figure after = row->figures[SIDE_PLAN][failure][column];
+    struct audit_figure worst = audit_worst(audit, row, SIDE_PLAN, column);
     double without = field_number(gain, "without");
     g_autofree char *from = figure_words(before, harm), *to = harm_words(after, harm, harm->words);
-    g_autofree char *lacking = figure_words((struct matrix_figure){.value = without}, harm);
+    g_autofree char *lacking = figure_words((struct audit_figure){.value = without}, harm);
     g_autofree char *elsewhere = figure_words(worst, harm);
     const char *queue = field_text(gain, "queue"), *name = field_text(gain, "failure");
     if (before.value <= after.value ||
         (before.value <= GROWTH_MIN * after.value && without > GROWTH_MIN * before.value)) {
-        g_autofree char *caused = harm_words((struct matrix_figure){.value = without}, harm, harm->words);
+        g_autofree char *caused = harm_words((struct audit_figure){.value = without}, harm, harm->words);
         g_autofree char *left = figure_words(after, harm);
         g_string_append_printf(text, "the other changes need it: %s in %s (%s) without it, %s with it", caused, queue,
                                name, left);
@@ -182,11 +182,12 @@ static void gain_append(GString *text, const struct matrix *matrix, struct json_
         if (without > GROWTH_MIN * before.value)
             g_string_append_printf(text, "; %s if you leave out this step", lacking);
     }
-    if (worst.finding == MATRIX_RISK && worst.value > after.value)
+    if (worst.finding == FIGURE_RISK && worst.value > after.value)
         g_string_append_printf(text, "; still %s in another failure", elsewhere);
 }
 
-static void step_add(const struct subject *subject, const struct matrix *matrix, struct json_object *step, guint number)
+static void step_add(const struct subject *subject, const struct audit_figures *audit, struct json_object *step,
+                     guint number)
 {
     g_autoptr(GPtrArray) queues = field_texts(step, "queues");
     g_autofree char *names = names_words(queues, 4);
@@ -194,7 +195,7 @@ static void step_add(const struct subject *subject, const struct matrix *matrix,
     report_add(subject->report, BLOCK_TEXT, "%u. %c%s%s%s.", number, *advice != '\0' ? g_ascii_toupper(*advice) : '?',
                advice + (*advice != '\0'), queues->len > 0 ? ": " : "", names);
     g_autoptr(GString) text = g_string_new("gain   ");
-    gain_append(text, matrix, field(step, "gain"));
+    gain_append(text, audit, field(step, "gain"));
     if (mistake_of(subject, step) != NULL)
         g_string_append_printf(text, "%sit corrects the misconfiguration above",
                                field(step, "gain") != NULL ? "; " : "");
@@ -209,11 +210,10 @@ static void remaining_outages_add(const struct subject *subject)
 {
     struct json_object *outage;
     for (guint i = 0; (outage = field_item(subject->result, "remaining_outages", i)) != NULL; i++) {
-        const struct matrix_harm *harm = matrix_harm_named(field_text(outage, "harm"));
+        const struct audit_harm *harm = audit_harm_named(field_text(outage, "harm"));
         if (harm == NULL)
             continue;
-        struct matrix_figure figure = {field_number(outage, "value"), field_is(outage, "at_least", "true"),
-                                       MATRIX_RISK};
+        struct audit_figure figure = {field_number(outage, "value"), field_is(outage, "at_least", "true"), FIGURE_RISK};
         g_autofree char *words = harm_words(figure, harm, harm->words);
         g_autofree char *setting = field(outage, "timeout") != NULL ? timeout_words(field(outage, "timeout")) : NULL;
         report_add(subject->report, BLOCK_TEXT, "An outage remains: %s in %s (%s).%s %s", words,
@@ -269,7 +269,7 @@ static void files_add(const struct subject *subject, struct json_object *plan)
     }
 }
 
-void audit_plan_add(const struct subject *subject, const struct matrix *matrix)
+void audit_plan_add(const struct subject *subject, const struct audit_figures *audit)
 {
     struct json_object *plan = field(subject->result, "plan"), *step;
     guint steps = field_count(plan, "steps");
@@ -280,7 +280,7 @@ void audit_plan_add(const struct subject *subject, const struct matrix *matrix)
         report_add(subject->report, BLOCK_TEXT, "The plan%s. Its changes were simulated together.",
                    recommended ? " begins with what the broker's makers recommend" : "");
     for (guint i = 0; (step = field_item(plan, "steps", i)) != NULL; i++)
-        step_add(subject, matrix, step, i + 1);
+        step_add(subject, audit, step, i + 1);
     remaining_outages_add(subject);
     if (steps == 0)
         return;

@@ -1,19 +1,19 @@
 /* Writes the part of the `crashq audit` report that lists the individual risks. A remedy is a proposed configuration
  * change, and the plan combines such changes. */
 
-#include "analysis/report/audit_matrix.h"
+#include "analysis/report/audit_figures.h"
 
-static bool figure_is_risk(const struct subject *subject, struct json_object *cell, const struct matrix_harm *harm)
+static bool figure_is_risk(const struct subject *subject, struct json_object *cell, const struct audit_harm *harm)
 {
-    return figure_read(subject, cell, harm).finding == MATRIX_RISK;
+    return figure_read(subject, cell, harm).finding == FIGURE_RISK;
 }
 
 struct risk {
     struct json_object *stored, *cell, *remedy;
     const char *queue;
-    const struct matrix_harm *harm;
-    struct matrix_figure before, after;
-    struct matrix_figure brings[MATRIX_HARMS]; /* the risks that only the remedy has; the others are 0 */
+    const struct audit_harm *harm;
+    struct audit_figure before, after;
+    struct audit_figure brings[AUDIT_HARMS]; /* the risks that only the remedy has; the others are 0 */
 };
 
 static char *cell_key(struct json_object *entry)
@@ -23,8 +23,7 @@ static char *cell_key(struct json_object *entry)
 
 static gint worse_risk_first(gconstpointer a, gconstpointer b)
 {
-    return (gint)matrix_severity(((const struct risk *)b)->harm) -
-           (gint)matrix_severity(((const struct risk *)a)->harm);
+    return (gint)audit_severity(((const struct risk *)b)->harm) - (gint)audit_severity(((const struct risk *)a)->harm);
 }
 
 static GArray *risks_read(const struct subject *subject)
@@ -41,12 +40,12 @@ static GArray *risks_read(const struct subject *subject)
         struct json_object *after = field(item, "remedy.after");
         struct risk risk = {item, g_hash_table_lookup(cells, key), field(item, "remedy"),
                             .queue = field_text(item, "queue")};
-        for (size_t harm = 0; harm < MATRIX_HARMS; harm++) {
-            if (field_is(item, "harm", matrix_harms[harm].key))
-                risk.harm = &matrix_harms[harm];
-            if (figure_is_risk(subject, after, &matrix_harms[harm]) &&
-                !figure_is_risk(subject, risk.cell, &matrix_harms[harm]))
-                risk.brings[harm] = figure_read(subject, after, &matrix_harms[harm]);
+        for (size_t harm = 0; harm < AUDIT_HARMS; harm++) {
+            if (field_is(item, "harm", audit_harms[harm].key))
+                risk.harm = &audit_harms[harm];
+            if (figure_is_risk(subject, after, &audit_harms[harm]) &&
+                !figure_is_risk(subject, risk.cell, &audit_harms[harm]))
+                risk.brings[harm] = figure_read(subject, after, &audit_harms[harm]);
         }
         if (risk.harm == NULL)
             continue;
@@ -76,8 +75,8 @@ static char *remedy_words(const struct risk *risk)
     GString *text = g_string_new(advice);
     if (risk->remedy != NULL)
         g_string_append_printf(text, " (then %s", after);
-    for (size_t i = 0; i < MATRIX_HARMS; i++) {
-        g_autofree char *words = harm_words(risk->brings[i], &matrix_harms[i], matrix_harms[i].words);
+    for (size_t i = 0; i < AUDIT_HARMS; i++) {
+        g_autofree char *words = harm_words(risk->brings[i], &audit_harms[i], audit_harms[i].words);
         if (risk->brings[i].value > 0)
             g_string_append_printf(text, "; new risk: %s", words);
     }

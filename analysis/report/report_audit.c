@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/report/audit_matrix.h"
+#include "analysis/report/audit_figures.h"
 
 enum { STATEMENTS_MAX = 4, NOTES_SHOWN_MAX = 5 };
 
@@ -37,40 +37,40 @@ static char *texts_words(struct json_object *list, guint most)
 
 /* ---- limits of all answers ---- */
 
-static bool versions_differ(const struct matrix *matrix, size_t harm)
+static bool versions_differ(const struct audit_figures *audit, size_t harm)
 {
-    for (guint i = 0; i < matrix->rows->len * matrix->failures->len; i++) {
-        const struct matrix_row *row = matrix_row(matrix, i / matrix->failures->len);
-        guint failure = i % matrix->failures->len;
-        if ((row->figures[SIDE_NOW][failure][harm].finding == MATRIX_RISK) !=
-            (row->figures[SIDE_OTHER][failure][harm].finding == MATRIX_RISK))
+    for (guint i = 0; i < audit->rows->len * audit->failures->len; i++) {
+        const struct audit_row *row = audit_row(audit, i / audit->failures->len);
+        guint failure = i % audit->failures->len;
+        if ((row->figures[SIDE_NOW][failure][harm].finding == FIGURE_RISK) !=
+            (row->figures[SIDE_OTHER][failure][harm].finding == FIGURE_RISK))
             return true;
     }
     return false;
 }
 
-static void version_answer_add(const struct subject *subject, const struct matrix *matrix)
+static void version_answer_add(const struct subject *subject, const struct audit_figures *audit)
 {
     const char *own = field_text(subject->result, "profile");
     const char *other = field_text(subject->result, "imported.other.profile");
     g_autoptr(GString) text = g_string_new(NULL);
     if (!field_is(subject->result, "imported.version_guessed", "true"))
         return;
-    for (size_t i = 0; matrix->has[SIDE_OTHER] && i < MATRIX_HARMS; i++) {
-        guint now = matrix_tally(matrix, SIDE_NOW, &matrix_harms[i]).queues;
-        guint then = matrix_tally(matrix, SIDE_OTHER, &matrix_harms[i]).queues;
-        if (!versions_differ(matrix, i))
+    for (size_t i = 0; audit->has[SIDE_OTHER] && i < AUDIT_HARMS; i++) {
+        guint now = audit_tally(audit, SIDE_NOW, &audit_harms[i]).queues;
+        guint then = audit_tally(audit, SIDE_OTHER, &audit_harms[i]).queues;
+        if (!versions_differ(audit, i))
             continue;
-        const char *noun = i == 0 ? "lost messages" : harm_kind_named(matrix_harms[i].key)->noun; /* of all kinds */
+        const char *noun = i == 0 ? "lost messages" : harm_kind_named(audit_harms[i].key)->noun; /* of all kinds */
         g_string_append_printf(text, "%s%s (", text->len > 0 ? ", " : "", noun);
         if (now != then)
             g_string_append_printf(text, "in %u queue%s, but in %u with %s)", now, plural_ending(now), then, other);
         else
             g_string_append_printf(text, "in other failures or queues with %s)", other);
     }
-    g_autofree char *answers = !matrix->has[SIDE_OTHER] ? g_strdup("Each answer can depend on it")
-                               : text->len > 0          ? g_strconcat("These answers depend on it: ", text->str, NULL)
-                                                        : g_strdup_printf("The risks are the same with %s", other);
+    g_autofree char *answers = !audit->has[SIDE_OTHER] ? g_strdup("Each answer can depend on it")
+                               : text->len > 0         ? g_strconcat("These answers depend on it: ", text->str, NULL)
+                                                       : g_strdup_printf("The risks are the same with %s", other);
     leading(report_add(subject->report, BLOCK_ANSWER,
                        "The version is unknown, and the audit assumes %s. %s. Name yours with --set profile=NAME.", own,
                        answers));
@@ -98,11 +98,11 @@ static void limits_answers_add(const struct subject *subject)
 
 static char *gate_failure_words(struct json_object *failure)
 {
-    const struct matrix_harm *harm = matrix_harm_named(field_text(failure, "harm"));
+    const struct audit_harm *harm = audit_harm_named(field_text(failure, "harm"));
     if (harm == NULL)
         return g_strdup(field_text(failure, "mistake"));
     g_autofree char *words =
-        harm_words((struct matrix_figure){.value = field_number(failure, "value")}, harm, harm->words);
+        harm_words((struct audit_figure){.value = field_number(failure, "value")}, harm, harm->words);
     return g_strdup_printf("%s in %s (%s%s)", words, field_text(failure, "queue"), field_text(failure, "failure"),
                            field_is(failure, "grown", "true") ? ", more than twice the baseline" : "");
 }
@@ -175,48 +175,47 @@ static void mistakes_add(const struct subject *subject)
 
 /* ---- risks ---- */
 
-static void harms_answers_add(const struct subject *subject, const struct matrix *matrix)
+static void harms_answers_add(const struct subject *subject, const struct audit_figures *audit)
 {
-    for (const struct matrix_harm *harm = matrix_harms; harm < matrix_harms + MATRIX_HARMS; harm++) {
-        struct matrix_tally tally = matrix_tally(matrix, SIDE_NOW, harm);
-        if (tally.queue == NULL && harm == matrix_harms)
+    for (const struct audit_harm *harm = audit_harms; harm < audit_harms + AUDIT_HARMS; harm++) {
+        struct audit_tally tally = audit_tally(audit, SIDE_NOW, harm);
+        if (tally.queue == NULL && harm == audit_harms)
             report_add(subject->report, BLOCK_ANSWER, "No queue lost a message in these runs.");
         if (tally.queue == NULL)
             continue;
         g_autofree char *some =
-            g_strdup_printf("%u of %u queue%s", tally.queues, matrix->queues, plural_ending(matrix->queues));
+            g_strdup_printf("%u of %u queue%s", tally.queues, audit->queues, plural_ending(audit->queues));
         g_autofree char *worst = figure_words(tally.worst, harm);
-        g_autofree char *harmed = harm == matrix_harms
+        g_autofree char *harmed = harm == audit_harms
                                       ? g_strconcat(some, " lost messages", NULL)
                                       : g_strconcat(harm_kind_named(harm->key)->sentence, " in ", some, NULL);
-        report_harm(subject->report, matrix_severity(harm), "%s, at worst %s in %s (%s).", harmed, worst, tally.queue,
+        report_harm(subject->report, audit_severity(harm), "%s, at worst %s in %s (%s).", harmed, worst, tally.queue,
                     tally.failure);
     }
 }
 
 /* A result with a tolerated outage is not green either. */
-static void uncounted_answer_add(const struct subject *subject, const struct matrix *matrix)
+static void uncounted_answer_add(const struct subject *subject, const struct audit_figures *audit)
 {
-    bool found[MATRIX_RISK + 1] = {false}, outage = false, letters = false;
-    for (guint i = 0; i < matrix->rows->len; i++) {
-        for (guint at = 0; at < matrix->failures->len * MATRIX_HARMS; at++) {
-            struct matrix_figure figure =
-                matrix_row(matrix, i)->figures[SIDE_NOW][at / MATRIX_HARMS][at % MATRIX_HARMS];
-            bool of_publishes = &matrix_harms[at % MATRIX_HARMS] == matrix_harm_named("publish_outage");
-            if (of_publishes && figure.finding == MATRIX_ASSUMED)
+    bool found[FIGURE_RISK + 1] = {false}, outage = false, letters = false;
+    for (guint i = 0; i < audit->rows->len; i++) {
+        for (guint at = 0; at < audit->failures->len * AUDIT_HARMS; at++) {
+            struct audit_figure figure = audit_row(audit, i)->figures[SIDE_NOW][at / AUDIT_HARMS][at % AUDIT_HARMS];
+            bool of_publishes = &audit_harms[at % AUDIT_HARMS] == audit_harm_named("publish_outage");
+            if (of_publishes && figure.finding == FIGURE_ASSUMED)
                 letters = true;
             else
                 found[figure.finding] |= figure.value > 0;
-            outage |= figure.value > 0 && matrix_harms[at % MATRIX_HARMS].unit == MEASURE_SECONDS;
+            outage |= figure.value > 0 && audit_harms[at % AUDIT_HARMS].unit == MEASURE_SECONDS;
         }
     }
     g_autofree char *tolerated = value_words(MEASURE_SECONDS, field_number(subject->result, "tolerated_outage"));
     report_harm(subject->report, outage ? SEVERITY_UNAVAILABLE : SEVERITY_NONE,
                 "Not counted as risks: outages up to %s%s%s%s.", tolerated,
-                found[MATRIX_ONLY_NODE] ? "; outages that only reflect the single node's downtime"
-                : found[MATRIX_FAULT]   ? "; outages that only reflect the length of an alarm or a power loss"
+                found[FIGURE_ONLY_NODE] ? "; outages that only reflect the single node's downtime"
+                : found[FIGURE_FAULT]   ? "; outages that only reflect the length of an alarm or a power loss"
                                         : "",
-                found[MATRIX_ASSUMED] ? "; duplicates and hanging consumers, where crashq assumes their settings" : "",
+                found[FIGURE_ASSUMED] ? "; duplicates and hanging consumers, where crashq assumes their settings" : "",
                 letters ? "; publish outages of dead-letter queues, to which no client publishes" : "");
 }
 
@@ -234,7 +233,7 @@ static GPtrArray *clause_owners(struct json_object *failures, const char *clause
 }
 
 /* One line for all failures. It lacks the lists of keys and rules, which the table of the evidence has. */
-static void evidence_add(const struct subject *subject, const struct matrix *matrix)
+static void evidence_add(const struct subject *subject, const struct audit_figures *audit)
 {
     struct json_object *failures = field(subject->result, "failures"), *item;
     g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -247,7 +246,7 @@ static void evidence_add(const struct subject *subject, const struct matrix *mat
             g_autoptr(GPtrArray) owners = clause_owners(failures, *clause);
             g_autofree char *names = list_words(owners);
             g_string_append_printf(line, "%s%s", line->len > 0 ? "; " : "", *clause);
-            if (owners->len + 1 < matrix->failures->len)
+            if (owners->len + 1 < audit->failures->len)
                 g_string_append_printf(line, " (%s)", names);
         }
     }
@@ -297,24 +296,24 @@ static void failures_add(const struct subject *subject)
     }
 }
 
-static void answers_add(const struct subject *subject, const struct matrix *matrix)
+static void answers_add(const struct subject *subject, const struct audit_figures *audit)
 {
     struct json_object *result = subject->result;
     const char *note = field_text(field_item(result, "notes", 0), "");
-    version_answer_add(subject, matrix);
+    version_answer_add(subject, audit);
     gate_answer_add(subject);
     limits_answers_add(subject);
     mistakes_answers_add(subject);
-    harms_answers_add(subject, matrix);
-    uncounted_answer_add(subject, matrix);
+    harms_answers_add(subject, audit);
+    uncounted_answer_add(subject, audit);
     audit_alerts_answer_add(subject);
-    audit_plan_answer_add(subject, matrix);
+    audit_plan_answer_add(subject, audit);
     audit_withheld_answers_add(subject);
     if (field_is(result, "plan_interrupted", "true"))
         report_add(subject->report, BLOCK_ANSWER, "%s.", note);
     if (field_count(result, "risks") > 0 && result_outcome(result) == OUTCOME_HELD && field(result, "gate") == NULL)
         report_add(subject->report, BLOCK_ANSWER, "Risks fail the audit only with --fail-on or --baseline.");
-    evidence_add(subject, matrix);
+    evidence_add(subject, audit);
 }
 
 static GString *options_append(const struct subject *subject, GString *line)
@@ -349,22 +348,22 @@ static void repetition_add(const struct subject *subject)
 
 void report_of_audit(struct subject *subject)
 {
-    struct matrix matrix = matrix_read(subject);
+    struct audit_figures audit = audit_figures_read(subject);
     double nodes = field_number(subject->result, "nodes");
     origin_add(subject, "%s",
                field(subject->result, "profile") != NULL ? field_text(subject->result, "profile") : "no profile");
     if (!isnan(nodes))
         origin_add(subject, "%.0f node%s%s", nodes, plural_ending(nodes),
                    field_is(subject->result, "imported.nodes_guessed", "true") ? " (assumed)" : "");
-    answers_add(subject, &matrix);
-    audit_grids_add(subject, &matrix);
-    audit_plan_add(subject, &matrix);
+    answers_add(subject, &audit);
+    audit_grids_add(subject, &audit);
+    audit_plan_add(subject, &audit);
     mistakes_add(subject);
-    audit_tables_add(subject, &matrix);
+    audit_tables_add(subject, &audit);
     audit_alerts_add(subject);
     notes_add(subject);
     audit_risks_add(subject);
     failures_add(subject);
     repetition_add(subject);
-    matrix_clear(&matrix);
+    audit_figures_clear(&audit);
 }

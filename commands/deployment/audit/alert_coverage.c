@@ -242,7 +242,7 @@ static char *tasks_progress(G_GNUC_UNUSED void *notices, guint64 done, guint64 w
 
 static unsigned case_length_s(const struct audit_case *one)
 {
-    const struct standard_failure *failure = one->trial->failure;
+    const struct audit_failure *failure = one->trial->failure;
     unsigned turns = failure->reach == REACH_IN_TURN ? one->trial->setup->scenario->node_count : 1;
     return turns * failure->length_s + failure->recovery_s;
 }

@@ -23,8 +23,8 @@ static void limits_note(struct audit *audit)
     if (imported != NULL && !imported->has_clients)
         note_add(audit, "the clients are examples with confirms, persistent messages and manual acks: to audit yours, "
                         "edit the output of 'crashq import'");
-    for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)
-        if (!standard_failure_applies(failure, scenario))
+    for (const struct audit_failure *failure = audit_failures; failure->name != NULL; failure++)
+        if (!audit_failure_applies(failure, scenario))
             g_ptr_array_add(audit->notes, g_strdup_printf("the failure '%s' is not simulated for %s", failure->name,
                                                           scenario->profile->title));
     for (guint i = 0; imported != NULL && i < imported->notes->len; i++)

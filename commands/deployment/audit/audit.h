@@ -58,7 +58,7 @@ struct tree_node *edit_map(struct tree_node *map, const char *key);
 void edit_remove(struct tree_node *map, const char *keys);
 
 /* ---- failures.c ----
- * The standard failures. */
+ * The failures of an audit. */
 
 enum failure_reach {
     REACH_NOTHING,
@@ -73,7 +73,7 @@ enum failure_reach {
 /* Bits: they select the remedies that are worth a trial. */
 enum failure_nature { NATURE_CRASH = 1, NATURE_SILENCE = 2, NATURE_SPLIT = 4, NATURE_CONSUMER = 8, NATURE_ALARM = 16 };
 
-struct standard_failure {
+struct audit_failure {
     const char *name, *description;
     const char *action; /* of its fault */
     const char *keys;   /* the other ones of its fault */
@@ -83,14 +83,14 @@ struct standard_failure {
     unsigned recovery_s; /* of load after that */
 };
 
-extern const struct standard_failure standard_failures[]; /* ends with a NULL name */
+extern const struct audit_failure audit_failures[]; /* ends with a NULL name */
 
 /* False: the broker of the profile has no such failure. */
-bool standard_failure_applies(const struct standard_failure *failure, const struct scenario *scenario);
+bool audit_failure_applies(const struct audit_failure *failure, const struct scenario *scenario);
 /* The time for which the failure stops every node of the scenario at once; 0: another node goes on. */
-double standard_failure_stops_s(const struct standard_failure *failure, const struct scenario *scenario);
+double audit_failure_stops_s(const struct audit_failure *failure, const struct scenario *scenario);
 /* Adds the duration and the faults of one case to the tree of `scenario`. */
-void standard_failure_put(const struct standard_failure *failure, struct tree_node *tree,
-                          const struct scenario *scenario, uint32_t node, bool backlog);
+void audit_failure_put(const struct audit_failure *failure, struct tree_node *tree, const struct scenario *scenario,
+                       uint32_t node, bool backlog);
 
 #endif

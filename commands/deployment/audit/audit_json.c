@@ -62,9 +62,9 @@ static void json_failures(struct json *json, const struct audit *audit)
 {
     guint simulated = 0;
     json_open(json, "failures", '[');
-    for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++) {
+    for (const struct audit_failure *failure = audit_failures; failure->name != NULL; failure++) {
         const struct trial *trial =
-            standard_failure_applies(failure, audit->input.scenario) ? table_trial(audit->table, simulated++) : NULL;
+            audit_failure_applies(failure, audit->input.scenario) ? table_trial(audit->table, simulated++) : NULL;
         json_open(json, NULL, '{');
         json_string(json, "name", failure->name);
         json_string(json, "description", failure->description);

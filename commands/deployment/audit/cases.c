@@ -7,13 +7,13 @@
 #include "commands/deployment/audit/trial.h"
 #include "models/base/check.h"
 
-static bool hits_one_node(const struct standard_failure *failure)
+static bool hits_one_node(const struct audit_failure *failure)
 {
     return failure->reach == REACH_NODE || failure->reach == REACH_SPLIT;
 }
 
 /* The queues of a node share its log, so the fsync of one also saves the others. A real broker has separate files. */
-static bool fsync_hides_losses(const struct standard_failure *failure, const struct scenario *scenario)
+static bool fsync_hides_losses(const struct audit_failure *failure, const struct scenario *scenario)
 {
     uint32_t unsynced = 0;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
@@ -50,7 +50,7 @@ static char *case_file(const struct audit_case *one)
     return g_string_free(g_string_append(file, ".yaml"), FALSE);
 }
 
-static struct trial *trial_with_room(const struct standard_failure *failure, const struct setup *setup, guint cases)
+static struct trial *trial_with_room(const struct audit_failure *failure, const struct setup *setup, guint cases)
 {
     struct trial *trial = g_new(struct trial, 1);
     *trial = (struct trial){.failure = failure, .setup = setup, .sound = true};
@@ -72,7 +72,7 @@ static void case_add(struct trial *trial, uint32_t node, bool backlog, bool unsy
     one->file = case_file(one);
 }
 
-struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup)
+struct trial *trial_new(const struct audit_failure *failure, const struct setup *setup)
 {
     guint nodes = hits_one_node(failure) ? setup->scenario->node_count : 1;
     CHECK(nodes > 0);
@@ -129,7 +129,7 @@ struct tree_node *audit_case_tree(const struct audit_case *one)
     g_autofree char *name = g_strndup(one->file, strlen(one->file) - strlen(".yaml"));
     tree_put(tree, "name", tree_text(name, (struct place){0}));
     tree_put(tree, "description", tree_text(one->trial->failure->description, (struct place){0}));
-    standard_failure_put(one->trial->failure, tree, setup->scenario, one->node, one->backlog);
+    audit_failure_put(one->trial->failure, tree, setup->scenario, one->node, one->backlog);
     if (is_mixed(setup->scenario))
         storage_unify(tree, setup->scenario, one->memory);
     for (uint32_t queue = 0; one->unsynced && queue < setup->scenario->queue_count; queue++)

@@ -1,6 +1,7 @@
-/* The standard failures of `crashq audit`, and the faults that each adds to a scenario. A dead machine stays away for
- * longer than three heartbeats of RabbitMQ, and a partition lasts longer than its net_ticktime. Otherwise the end of
- * the fault would hide those timeouts. */
+/* The failures of `crashq audit`, and the faults that each adds to a scenario. `crashq test` uses them too. Unlike
+ * those of scenarios/standard-faults.yml, they have fixed lengths. A dead machine stays away for longer than three
+ * heartbeats of RabbitMQ, and a partition lasts longer than its net_ticktime. Otherwise the end of the fault would hide
+ * those timeouts. */
 #include "commands/deployment/audit/audit.h"
 
 #include "models/base/units.h"
@@ -18,7 +19,7 @@ enum {
     TURN_GAP_S = 20,         /* of a rolling restart */
 };
 
-const struct standard_failure standard_failures[] = {
+const struct audit_failure audit_failures[] = {
     {"none", "nothing fails", "", "", REACH_NOTHING, 0, 0, 10},
     {"process-dies", "the process of a node is killed, and restarts after 30 s", "kill", "restart: 30s", REACH_NODE,
      NATURE_CRASH, 30, 15},
@@ -37,21 +38,21 @@ const struct standard_failure standard_failures[] = {
     {.name = NULL},
 };
 
-bool standard_failure_applies(const struct standard_failure *failure, const struct scenario *scenario)
+bool audit_failure_applies(const struct audit_failure *failure, const struct scenario *scenario)
 {
     return failure->nature != NATURE_ALARM ||
            (scenario->profile == NULL ? scenario->broker.name == NULL
                                       : (profile_rules(scenario->profile, DESIGN_NONE) & RULE_ALARMS) != 0);
 }
 
-static unsigned boot_s_of(const struct standard_failure *failure, const struct scenario *scenario)
+static unsigned boot_s_of(const struct audit_failure *failure, const struct scenario *scenario)
 {
     int64_t boot_ns = failure->nature & NATURE_CRASH ? variate_at(&scenario->boot_time, UINT64_MAX / 100 * 99) : 0;
     return (unsigned)MIN(boot_ns / NS_PER_S, 3600);
 }
 
 /* The alarm of one node blocks the publishers of all. */
-double standard_failure_stops_s(const struct standard_failure *failure, const struct scenario *scenario)
+double audit_failure_stops_s(const struct audit_failure *failure, const struct scenario *scenario)
 {
     bool of_nodes = failure->reach != REACH_NOTHING && failure->reach != REACH_CONSUMERS;
     if (!of_nodes || (scenario->node_count > 1 && failure->reach != REACH_CLUSTER && failure->nature != NATURE_ALARM))
@@ -155,7 +156,7 @@ static bool nodes_are_connected(const struct scenario *scenario)
     return false;
 }
 
-static void failure_add(struct tree_node *faults, const struct standard_failure *failure,
+static void failure_add(struct tree_node *faults, const struct audit_failure *failure,
                         const struct scenario *scenario, uint32_t node)
 {
     switch (failure->reach) {
@@ -214,7 +215,7 @@ static void clients_place(struct tree_node *tree, const struct scenario *scenari
                      node_for(scenario, scenario->consumers[i].queue, node, backlog));
 }
 
-void standard_failure_put(const struct standard_failure *failure, struct tree_node *tree,
+void audit_failure_put(const struct audit_failure *failure, struct tree_node *tree,
                           const struct scenario *scenario, uint32_t node, bool backlog)
 {
     unsigned boot_s = boot_s_of(failure, scenario);

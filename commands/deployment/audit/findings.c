@@ -94,7 +94,7 @@ enum finding finding_of(const struct judge *judge, const struct trial *trial, co
                         enum harm harm)
 {
     const struct audit_figure *figure = &cell->figures[harm];
-    const struct standard_failure *failure = trial->failure;
+    const struct audit_failure *failure = trial->failure;
     bool is_assumed = (judge->assumed[queue] >> harm & 1) != 0;
     if (is_assumed && harm == HARM_PUBLISH_OUTAGE && (figure->at_least || figure->value > 0))
         return FINDING_ASSUMED;
@@ -102,7 +102,7 @@ enum finding finding_of(const struct judge *judge, const struct trial *trial, co
         return FINDING_NONE;
     if (is_assumed && (!harm_is_outage(harm) || failure->reach == REACH_CONSUMERS))
         return FINDING_ASSUMED;
-    double stopped_s = standard_failure_stops_s(failure, trial->setup->scenario);
+    double stopped_s = audit_failure_stops_s(failure, trial->setup->scenario);
     if (!harm_is_outage(harm) || figure->at_least || stopped_s == 0 || figure->value > stopped_s + judge->tolerated_s)
         return FINDING_RISK;
     return failure->reach == REACH_CLUSTER || failure->nature == NATURE_ALARM ? FINDING_FAULT : FINDING_ONLY_NODE;

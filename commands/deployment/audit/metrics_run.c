@@ -17,7 +17,7 @@ struct queue_labels watched_queue(const struct imported *imported, const char *q
                                  real != NULL ? real->name : queue};
 }
 
-/* Adds to a time that standard_failure_put() has written in this unit, and returns the sum. */
+/* Adds to a time that audit_failure_put() has written in this unit, and returns the sum. */
 static int64_t time_add(struct tree_node *map, const char *key, const char *unit, int64_t more_ns)
 {
     char *end;

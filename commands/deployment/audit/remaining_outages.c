@@ -77,7 +77,7 @@ void remaining_outages_json(struct json *json, const struct audit *audit)
     json_open(json, "remaining_outages", '[');
     for (guint i = 0; i < audit->remains->len; i++) {
         const struct remainder *left = &g_array_index(audit->remains, struct remainder, i);
-        const struct standard_failure *failure = table_trial(audit->table, left->row.failure)->failure;
+        const struct audit_failure *failure = table_trial(audit->table, left->row.failure)->failure;
         json_open(json, NULL, '{');
         json_string(json, "queue", audit_queue_name(audit, left->row.queue));
         json_string(json, "failure", failure->name);

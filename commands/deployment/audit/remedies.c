@@ -403,7 +403,7 @@ remedy_set remedies_named(const char *names)
     return set;
 }
 
-remedy_set remedies_against(enum harm harm, const struct standard_failure *failure)
+remedy_set remedies_against(enum harm harm, const struct audit_failure *failure)
 {
     remedy_set set = 0;
     for (unsigned i = 0; remedies[i].name != NULL; i++)

@@ -54,7 +54,7 @@ unsigned remedy_named(const char *name);
 /* `names` are separated by spaces. */
 remedy_set remedies_named(const char *names);
 /* Those that could reduce this harm in this failure. */
-remedy_set remedies_against(enum harm harm, const struct standard_failure *failure);
+remedy_set remedies_against(enum harm harm, const struct audit_failure *failure);
 
 /* Adds the arguments of --set that give a queue this remedy, unless it has it or cannot have it. With a profile, it
  * cannot have a remedy with a change that the real broker or client lacks. So no plan simulates such a change. */

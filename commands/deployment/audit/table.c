@@ -73,8 +73,8 @@ struct table *table_new(const struct scenario *scenario, const struct tree_node 
         return NULL;
     }
     places_find(table, scenario);
-    for (const struct standard_failure *failure = standard_failures; failure->name != NULL; failure++)
-        if (standard_failure_applies(failure, scenario))
+    for (const struct audit_failure *failure = audit_failures; failure->name != NULL; failure++)
+        if (audit_failure_applies(failure, scenario))
             g_ptr_array_add(table->trials, trial_new(failure, table->setup));
     return table;
 }

@@ -34,7 +34,7 @@ struct cell {
 };
 
 struct trial {
-    const struct standard_failure *failure;
+    const struct audit_failure *failure;
     const struct setup *setup;
     struct audit_case *cases;
     guint case_count;
@@ -49,7 +49,7 @@ static inline bool queue_is_unsynced(const struct scenario *scenario, uint32_t q
 }
 
 /* cases.c */
-struct trial *trial_new(const struct standard_failure *failure, const struct setup *setup);
+struct trial *trial_new(const struct audit_failure *failure, const struct setup *setup);
 /* A trial with one case: that of `like`, in another setup. It must show this harm of this queue. */
 struct trial *trial_like(const struct audit_case *like, const struct setup *setup, uint32_t queue, enum harm harm);
 /* False: the case has changed the storage of this queue, so its figures do not count. */

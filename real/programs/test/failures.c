@@ -206,7 +206,7 @@ static const char *need_unmet(enum need need, const struct test_setup *setup, co
     case NEEDS_FAULTS:
         return setup->scenario->fault_count > 0 ? NULL : "a scenario with faults";
     case NEEDS_ALARMS:
-        return standard_failure_applies(&(struct standard_failure){.nature = NATURE_ALARM}, setup->scenario)
+        return audit_failure_applies(&(struct audit_failure){.nature = NATURE_ALARM}, setup->scenario)
                    ? NULL
                    : "a broker with alarms";
     case NEEDS_ACKS:
@@ -279,7 +279,7 @@ static struct moment cue_moment(enum cue cue, const struct traits *traits)
 /* The failures of all nodes test the messages that the broker has confirmed. */
 static void audit_take(struct plan *plan, const struct traits *traits, uint32_t nodes)
 {
-    const struct standard_failure *failure = standard_failures;
+    const struct audit_failure *failure = audit_failures;
     while (!g_str_equal(failure->name, plan->name))
         failure++;
     bool in_turn = failure->reach == REACH_IN_TURN, of_all = in_turn || failure->reach == REACH_CLUSTER;

@@ -56,9 +56,9 @@ static int64_t length_generate(struct stream *rng, int64_t least_ns, uint32_t po
 
 static uint32_t choice_weight(const struct choice *choice, const struct test_setup *setup, bool is_first)
 {
-    const struct standard_failure alarm = {.nature = NATURE_ALARM};
+    const struct audit_failure alarm = {.nature = NATURE_ALARM};
     if ((choice->aim == AIM_HOME && setup->scenario->node_count == 1) ||
-        (g_str_equal(choice->action, "alarm") && !standard_failure_applies(&alarm, setup->scenario)))
+        (g_str_equal(choice->action, "alarm") && !audit_failure_applies(&alarm, setup->scenario)))
         return 0;
     return is_first ? choice->first : choice->later;
 }

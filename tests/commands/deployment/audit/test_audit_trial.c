@@ -18,7 +18,7 @@ static const char slow_consumer[] = "queues: {q: {}}\n"
 
 static double lost_in(const char *failure_name)
 {
-    const struct standard_failure *failure = standard_failures;
+    const struct audit_failure *failure = audit_failures;
     while (strcmp(failure->name, failure_name) != 0)
         failure++;
     g_autoptr(GPtrArray) notes = NULL;

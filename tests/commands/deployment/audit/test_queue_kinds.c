@@ -90,8 +90,8 @@ static void a_queue_that_gets_all_messages_does_not_keep_all_queues(G_GNUC_UNUSE
 /* These nodes are as busy with 10 queues as usual ones with 250. */
 static void each_kind_has_its_backlog_at_the_failure_on_a_busy_node(G_GNUC_UNUSED void **state)
 {
-    static const struct standard_failure brief = {"brief",         "a kill",     "kill", "restart: 1s",
-                                                  REACH_LAST_NODE, NATURE_CRASH, 1,      0};
+    static const struct audit_failure brief = {"brief",         "a kill",     "kill", "restart: 1s",
+                                               REACH_LAST_NODE, NATURE_CRASH, 1,      0};
     g_autoptr(GString) text = g_string_new("profile: rabbitmq-4.2\ncluster: {nodes: 3, cpu: 250us}\n"
                                            "producers: {p: {queue: q0, rate: 2/s}}\nqueues:\n");
     for (int i = 0; i < 10; i++)

@@ -104,3 +104,14 @@ def test_in_turn_is_rejected_where_it_would_have_no_effect(crashq, fault, words)
                 f"fault-sets:\n  mine: [{{{fault}, restart: 1s}}]\n")
     error = crashq("compare", crashq.write("s.yaml", scenario), "--faults=mine", status=2).stderr
     assert "s.yaml:6:" in error and words in error
+
+
+def test_a_name_stands_for_the_same_fault_in_an_audit(crashq):
+    scenario = {"cluster": {"nodes": 1}, "queues": {"q": {}}, "producers": {"p": {"queue": "q", "rate": "2/s"}}, "consumers": {"c": {"queue": "q"}}}
+    crashq("audit", crashq.write("s.yaml", scenario), "--out=r")
+    sets = yaml.safe_load(crashq("example", "standard-faults").stdout)["fault-sets"]
+    shared = sets.keys() & {failure["name"] for failure in crashq.result("r")["failures"]}
+    assert shared == {"process-dies", "machine-dies"}
+    for name in shared:
+        audited = yaml.safe_load((crashq.directory / "r" / f"{name}-n1.yaml").read_text())
+        assert audited["faults"][0].keys() == sets[name]["faults"][0].keys()
