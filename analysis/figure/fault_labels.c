@@ -3,7 +3,7 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/text/fault_clause.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct {
     const char *action, *noun;

@@ -6,7 +6,7 @@
 
 #include "analysis/measures/expect_value.h"
 #include "analysis/text/severity.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 #define FAILOVER_PHASES "failover.detected\nfailover.elected\nfailover.first_confirm\nfailover.recovery"
 

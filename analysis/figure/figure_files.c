@@ -7,10 +7,10 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "analysis/measures/latency_bins.h"
+#include "analysis/measures/messages/latency_bins.h"
 #include "analysis/text/data_files.h"
 #include "analysis/text/say.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define BAND_NOTE "The true curve lies within the shaded band"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "analysis/figure/figure.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 /* gnuplot runs `commands` and expands @macros before it reads a line, and loses track of quotes in this pass. After an
  * escape such as \042, version 5.4 reads a fourth octal digit but 6.0.5 does not, so such a digit is escaped too. */

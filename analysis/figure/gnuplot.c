@@ -3,7 +3,7 @@
 
 #include "analysis/launch/launch.h"
 #include "analysis/text/say.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 /* The archive from `make dist` bundles a gnuplot that writes only SVG. */
 static char *bundled_gnuplot(void)

@@ -8,8 +8,8 @@
 #include "analysis/text/say.h"
 #include "analysis/text/score_rows.h"
 #include "analysis/text/severity.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 /* ---- the texts of the user ---- */
 

@@ -4,7 +4,7 @@
 
 #include "analysis/figure/main_measures.h"
 #include "analysis/text/measure_traits.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 enum { LIMITS_MAX = 64 }; /* as the arrays in plots/style.gp */
 

@@ -4,7 +4,7 @@
 
 #include <math.h>
 
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 #include "analysis/text/measure_traits.h"
 
 struct score variant_score(const struct result_variant *variant, const char *path)

@@ -4,7 +4,7 @@
 #define CRASHQ_FIGURE_MAIN_MEASURES_H
 
 #include "analysis/figure/figure.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 /* ---- limit_lines.c ---- */
 

@@ -7,7 +7,7 @@
 #include "analysis/measures/recorder_copy.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 
 enum { BIN_BITS = 4, OCTAVE_BINS = 1 << BIN_BITS };
 

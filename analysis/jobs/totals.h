@@ -4,7 +4,7 @@
 #define CRASHQ_JOBS_TOTALS_H
 
 #include "analysis/jobs/records.h"
-#include "analysis/measures/histogram.h"
+#include "analysis/measures/series/histogram.h"
 
 #define ALL_GROUPS UINT32_MAX
 

@@ -11,7 +11,7 @@
 
 #include <glib-unix.h>
 
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 pid_t launch_start(const struct launch *launch, const int files[LAUNCH_FILES], GError **error)
 {

@@ -3,8 +3,8 @@
 #include <math.h>
 
 #include "analysis/measures/measures.h"
-#include "analysis/measures/periods.h"
 #include "analysis/measures/recorder_copy.h"
+#include "analysis/measures/series/periods.h"
 #include "models/base/check.h"
 
 struct measure_names {

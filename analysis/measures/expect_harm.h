@@ -2,7 +2,7 @@
 #ifndef CRASHQ_EXPECT_HARM_H
 #define CRASHQ_EXPECT_HARM_H
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/text/severity.h"
 
 /* NAN: not measured. */

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_EXPECT_VALUE_H
 #define CRASHQ_EXPECT_VALUE_H
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 
 /* The deciding measure of a run, with the value and the range that count for the expectation. Its path lives as long as
  * the run. `words`, which can be NULL, gets what follows the value in a report, such as " for delivery". */

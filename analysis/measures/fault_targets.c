@@ -1,5 +1,5 @@
 /* The nodes and clients that a fault hit, as text. */
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "models/base/limits.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/zones.h"

@@ -5,7 +5,7 @@
 
 #include "analysis/report/sections.h"
 #include "analysis/result/result.h"
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 #include "analysis/text/severity.h"
 
 /* ---- entries.c: reads the values of one entry ---- */

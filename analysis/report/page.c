@@ -3,7 +3,7 @@
 #include "analysis/report/page.h"
 
 #include "analysis/result/result.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 static void block_free(void *data)
 {

@@ -4,9 +4,9 @@
 #define CRASHQ_ANALYSIS_REPORT_H
 
 #include "analysis/report/page.h"
-#include "analysis/report/reasons.h"
 #include "analysis/report/result_report.h"
-#include "analysis/report/run_summary.h"
+#include "analysis/report/sentences/reasons.h"
+#include "analysis/report/sentences/run_summary.h"
 #include "analysis/report/stored_excerpts.h"
 #include "analysis/result/result.h"
 #include "analysis/story/story.h"

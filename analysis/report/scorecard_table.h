@@ -4,7 +4,7 @@
 #define CRASHQ_REPORT_SCORECARD_TABLE_H
 
 #include "analysis/report/page.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 struct scorecard_column {
     char *name;

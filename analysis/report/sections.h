@@ -5,7 +5,7 @@
 
 #include "analysis/report/report.h"
 #include "analysis/report/result_report.h"
-#include "analysis/report/run_tables.h"
+#include "analysis/report/tables/run_tables.h"
 
 /* Specifies a figure for figure_add(). */
 struct figure_wish {

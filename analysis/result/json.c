@@ -6,8 +6,8 @@
 #include "analysis/result/result.h"
 #include "analysis/text/digits.h"
 #include "models/base/check.h"
-#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/version.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 /* Makes the text longer, and returns the new part. Most calls need no call into glib. */
 static char *json_extend(struct json *json, gsize length)

@@ -4,7 +4,7 @@
 
 #include "analysis/text/measure_names.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/path.h"
+#include "sim/scenario/yaml/path.h"
 
 const char *point_label(struct json_object *point, const char *path)
 {

@@ -6,13 +6,13 @@
 #include <string.h>
 
 #include "analysis/measures/comparison.h"
-#include "analysis/result/migration.h"
+#include "analysis/result/migration/migration.h"
 #include "analysis/result/stored_rows.h"
 #include "analysis/text/measure_names.h"
 #include "analysis/text/say.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 static void variant_free(gpointer data)
 {

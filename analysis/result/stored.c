@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "analysis/text/say.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 static void unfinished_note(const char *path)
 {

@@ -7,7 +7,7 @@
 #include <json-c/json.h>
 
 #include "analysis/text/say.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 void stored_json_free(struct json_object *tree)
 {

@@ -13,7 +13,7 @@
 
 #include "analysis/story/diagram_layout.h"
 #include "models/base/units.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 static void row_clear(gpointer row)
 {

@@ -7,8 +7,8 @@
 
 #include "analysis/result/result.h"
 #include "models/base/units.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/tree.h"
 
 enum { QUOTES_MAX = 12, GRAVE_QUOTES_MAX = 7, QUOTE_CHARACTERS_MAX = 200 };
 

@@ -9,7 +9,7 @@
 #include "sim/world/event.h"
 #include "sim/world/history.h"
 #include "sim/world/real_finding.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 #include "sim/world/world.h"
 
 /* ---- story.c ---- */

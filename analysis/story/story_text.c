@@ -6,9 +6,9 @@
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "models/contract/quorum_entry.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/value.h"
 #include "sim/world/guest.h"
 #include "sim/world/real_loss.h"
 

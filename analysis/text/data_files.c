@@ -6,7 +6,7 @@
 #include <glib.h>
 
 #include "analysis/text/say.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 char *shipped_path(const char *name)
 {

@@ -2,7 +2,7 @@
  * names into lists such as "a, b and c". */
 #include "analysis/text/measure_names.h"
 
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 static const struct {
     const char *path, *name, *definition; /* NULL: that of the table of measures */

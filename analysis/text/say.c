@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "sim/scenario/line_edits.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/text_file.h"
 
 int exit_worst(int a, int b)
 {

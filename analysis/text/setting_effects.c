@@ -5,8 +5,8 @@
 #include <glib.h>
 #include <math.h>
 
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/value.h"
 
 enum {
     LOSS = 1 << SCORE_LOST,

@@ -2,7 +2,7 @@
  * identify the build that made their runs. */
 #include "commands/cli/cli.h"
 
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 char *build_id(void)
 {

@@ -6,8 +6,8 @@
 
 #include "analysis/text/say.h"
 #include "commands/cli/guesses.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/value.h"
 
 /* ---- values ---- */
 

@@ -3,7 +3,7 @@
 
 #include "analysis/text/real_support.h"
 #include "commands/cli/guesses.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* The commands in the order of the help. ROW(x) stands for `const struct command command_x`, in any folder.
  * REAL(x) is a command in real/, which is missing in a build without that folder. */

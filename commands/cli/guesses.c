@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "commands/cli/cli.h"
+#include "sim/scenario/keys/settings.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/settings.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/value.h"
 
 #define PLAIN G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "/._-+=,:%@" /* a shell needs no quotes for these */
 #define LATEST "out/latest"

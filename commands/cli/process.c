@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #include "models/base/host.h"
-#include "models/base/host_guard.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_guard.h"
+#include "models/base/host/host_system.h"
 
 #define ECHO_US (100 * G_TIME_SPAN_MILLISECOND)
 #define LIMIT_BYTES_PER_HEAP (512u << 20)

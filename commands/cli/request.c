@@ -7,11 +7,11 @@
 #include "analysis/text/say.h"
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/scale.h"
-#include "sim/scenario/simulator_only.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/validation/simulator_only.h"
+#include "sim/scenario/variants/scale.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/value.h"
 
 #define RUNS_FOR_PRECISION 1000u /* the default of --runs with --precision */
 #define JOBS_MAX 1024u

@@ -14,7 +14,7 @@
 #include "models/base/intmath.h"
 
 #include "models/base/check.h"
-#include "models/base/intmath_table.h"
+#include "models/base/tables/intmath_table.h"
 
 __extension__ typedef __int128 int128;
 __extension__ typedef unsigned __int128 uint128;

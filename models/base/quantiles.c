@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "models/base/inlining.h"
-#include "models/base/intmath_table.h"
+#include "models/base/tables/intmath_table.h"
 
 static_assert(QUANTILES_STEPS == NORMAL_STEPS, "a row does not cross a row of the normal table");
 

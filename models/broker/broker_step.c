@@ -1,7 +1,7 @@
 /* One step: the input, then the work that is due, then the reports and requests at the end. */
 #include "models/broker/policy_state.h"
-#include "models/broker/declare.h"
-#include "models/broker/topics.h"
+#include "models/broker/amqp/declare.h"
+#include "models/broker/kafka/topics.h"
 
 /* The most outputs at the end of a step, besides one for each touched queue: trim, fsync, its timer twice, continue. In
  * a cluster also the timers of elections, shipping and connecting. */

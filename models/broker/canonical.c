@@ -3,8 +3,8 @@
  * All objects are allocated anew in a fixed order (models/base/mover.h), and counters are lowered to their anchors.
  * Terms, indexes and places that other nodes know stay as they are. */
 #include "models/broker/policy_state.h"
-#include "models/broker/declare.h"
-#include "models/broker/topics.h"
+#include "models/broker/amqp/declare.h"
+#include "models/broker/kafka/topics.h"
 
 /* ---- anchors: the lowest live value of each counter ---- */
 

@@ -2,8 +2,8 @@
  *
  * While the window of a connection is full, its frames wait in their order, and the consumers behind it take no
  * messages. */
+#include "models/broker/kafka/topics.h"
 #include "models/broker/policy_state.h"
-#include "models/broker/topics.h"
 
 static void connection_flushes(struct node *node, uint16_t slot, bool flushes)
 {

@@ -6,8 +6,8 @@
  * A reply to this node can cause the next request at once, so each function replies last. */
 #include "models/broker/leader.h"
 
+#include "models/broker/kafka/topics.h"
 #include "models/broker/policy_state.h"
-#include "models/broker/topics.h"
 
 static uint8_t node_pauses(const struct node *node, uint16_t of)
 {

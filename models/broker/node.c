@@ -1,9 +1,9 @@
 /* From a configuration to a node: the size of its memory, the layout of its tables, and their first contents. */
 #include <string.h>
 
-#include "models/broker/declare.h"
+#include "models/broker/amqp/declare.h"
+#include "models/broker/kafka/topics.h"
 #include "models/broker/policy_state.h"
-#include "models/broker/topics.h"
 
 #define MAP_UNITS 2 /* for each key */
 /* A channel with a consumer at both ends of a session, and four buffered frames: two that the node permits before it

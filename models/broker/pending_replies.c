@@ -12,8 +12,8 @@
  * A reply to this node can cause the next request at once, so each function replies last. */
 #include <string.h>
 
+#include "models/broker/kafka/topics.h"
 #include "models/broker/session.h"
-#include "models/broker/topics.h"
 
 #define DUE_MODULUS (INT64_C(1) << 31)
 #define DUE_NOW UINT32_MAX

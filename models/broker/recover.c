@@ -14,8 +14,8 @@
  * damage again, and no report is missing.
  *
  * All lengths are multiples of 32 bytes, so SEARCH tries every 32nd byte. */
+#include "models/broker/kafka/topics.h"
 #include "models/broker/session.h"
-#include "models/broker/topics.h"
 
 #define RECORD_STEP_BYTES RECORD_SETTLE_BYTES
 

@@ -5,8 +5,8 @@
  * `keeps_clients`, they stay and wait like the clients of any other node. */
 #include "models/broker/session.h"
 
+#include "models/broker/kafka/topics.h"
 #include "models/broker/policy_state.h"
-#include "models/broker/topics.h"
 
 void session_request(struct step *step, struct request *request)
 {

@@ -1,5 +1,5 @@
 /* Checks a simulated broker node for wrong counters and memory leaks, by recounting its channels, subscriptions and
- * other objects. With the setting `cluster.verify`, sim/run/verify.c calls it periodically to find bugs in the model.
+ * other objects. With the setting `cluster.verify`, sim/run/verify/verify.c calls it periodically to find bugs.
  *
  * A short run with a wrong counter or a leaked object still keeps the broker's guarantees, so their checks miss the
  * bug. In a long run, the node refuses work although it has room, or stops a producer for ever. */

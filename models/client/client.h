@@ -97,7 +97,7 @@ enum client_guide {
 
 enum service_flag { /* in `value` of TIMER_SERVICE */
     SERVICE_LOSES_ACK = 1, /* the answer to this message would get lost, so the consumer sends none */
-    SERVICE_FAILS = 2,     /* the attempt has failed (sim/run/attempts.c) */
+    SERVICE_FAILS = 2,     /* the attempt has failed (sim/run/workers/attempts.c) */
     SERVICE_POSTPONES = 4, /* the message must wait in its queue. Without SERVICE_FAILS, it has come too early */
 };
 #define SERVICE_WAIT_SHIFT 8 /* the higher bits are that wait, in ms */

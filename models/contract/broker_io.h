@@ -201,7 +201,7 @@ enum frame_flag {
     FRAME_NACK = 32,    /* ACK of a client: a basic.nack of one message */
     FRAME_MORE = 8,     /* a requeue of one message; in a session: CANCEL. It takes effect with the next one */
     FRAME_COMMAND = 16, /* RAFT_ENTRY: the entry is a published message */
-    /* PUBLISH, if the node leads its passive queue (models/broker/retries.c) */
+    /* PUBLISH, if the node leads its passive queue (models/broker/kafka/retries.c) */
     FRAME_EARLY = 1,      /* its confirm waits for no follower, and it enters even with too few replicas in sync */
     FRAME_IDEMPOTENT = 2, /* `count`: its sequence number less that of the unanswered message before it; 0: none is */
     FRAME_RETRIES = 4,    /* its producer repeats it after an error. In a negative CONFIRM: this is such an error */

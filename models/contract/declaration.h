@@ -15,7 +15,7 @@
 
 #include "models/contract/contract.h"
 
-/* An exchange and a routing key; models/broker/exchange.h describes the words. */
+/* An exchange and a routing key; models/broker/routing/exchange.h describes the words. */
 struct address {
     uint32_t exchange;
     uint32_t count;

@@ -1,5 +1,5 @@
 /* Decodes and encodes the observations of producers and consumers; see observed_nodes.h. A guest is a real client
- * program, whose observations are made by sim/run/guest_observations.c. */
+ * program, whose observations are made by sim/run/guest/guest_observations.c. */
 #ifndef CRASHQ_CONTRACT_OBSERVED_CLIENTS_H
 #define CRASHQ_CONTRACT_OBSERVED_CLIENTS_H
 

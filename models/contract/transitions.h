@@ -17,7 +17,7 @@ enum transition_kind {
     TRANSITION_INTERRUPTION, /* the work ends without effect, because the connection is lost */
     TRANSITION_RELEASE,      /* the consumer discards or skips a message that it has not started */
     TRANSITION_POSTPONEMENT, /* the last START was no attempt, because the retry came too early */
-    /* These come from the host (sim/run/attempts.c): */
+    /* These come from the host (sim/run/workers/attempts.c): */
     TRANSITION_CALL,    /* the job waits for its dependency */
     TRANSITION_BACKOFF, /* the attempt has failed, and the consumer keeps the message for another START */
 };

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* In the order of the words of `kind` in sim/scenario/keys.c. */
+/* In the order of the words of `kind` in sim/scenario/keys/keys.c. */
 enum detector_kind {
     DETECTOR_HEARTBEAT,
     DETECTOR_PHI,

@@ -1,6 +1,6 @@
 /* The row of a kind of failure detector. To add a kind, write a file with its row. Declare the row here, and add it to
  * the table in detector.c. Add its name to enum detector_kind, its configuration to struct detector_config, and its
- * word and keys to DETECTOR in sim/scenario/keys.c. */
+ * word and keys to DETECTOR in sim/scenario/keys/keys.c. */
 #ifndef CRASHQ_DETECTOR_KINDS_H
 #define CRASHQ_DETECTOR_KINDS_H
 

@@ -1,5 +1,5 @@
 /* Checks protocol invariants on each network frame and log record, at the moment at which a simulated node or Kafka
- * consumer (an actor) emits it. sim/world/invariant_check.c calls this checker with each input and its outputs: a step.
+ * consumer (an actor) emits it. sim/world/verify/invariant_check.c calls it with each input and its outputs: a step.
  *
  * The oracle sees the harm of a bug, which may need three more faults. The invariant checker sees its cause: a vote
  * that is not on the disk yet, or a commit of an old generation. It compares the outputs of a step with the earlier

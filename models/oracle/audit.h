@@ -17,7 +17,7 @@
 
 #include "models/contract/observed_clients.h"
 #include "models/contract/observed_host.h"
-#include "models/oracle/fair_dispatch.h"
+#include "models/oracle/delivery/fair_dispatch.h"
 #include "models/oracle/observed_wire.h"
 
 /* The last delivery of a message. It fills the last unit of the message's struct live. */

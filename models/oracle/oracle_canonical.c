@@ -5,9 +5,9 @@
  * Each struct is copied whole and then normalized, so a new field is part of the form by default. */
 #include <string.h>
 
-#include "models/oracle/fates.h"
-#include "models/oracle/timing.h"
-#include "models/oracle/topics.h"
+#include "models/oracle/delivery/fates.h"
+#include "models/oracle/kafka/timing.h"
+#include "models/oracle/kafka/topics.h"
 
 static void anchor_lowest(struct anchor *anchor, uint64_t value)
 {

@@ -1,10 +1,10 @@
 /* One step of the judge: it passes the observation to the properties that it concerns. */
 #include <string.h>
 
-#include "models/oracle/fates.h"
-#include "models/oracle/shadow_queue.h"
-#include "models/oracle/timing.h"
-#include "models/oracle/topics.h"
+#include "models/oracle/delivery/fates.h"
+#include "models/oracle/kafka/timing.h"
+#include "models/oracle/kafka/topics.h"
+#include "models/oracle/policies/shadow_queue.h"
 
 /* Each round of a retry cycle leaves gaps in the sequence numbers, however few the messages are. */
 #define CIRCLING_MESSAGES (UINT64_C(1) << 20)

@@ -1,8 +1,8 @@
 /* Passes each reported event (observation) to the checks of optional queue features, such as TTLs, length limits and
  * dead letters. These features are called rules. The file also calls the checks for a real client program (the guest);
  * rules.h lists them all. */
-#include "models/oracle/shadow_queue.h"
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
+#include "models/oracle/policies/shadow_queue.h"
 
 uint64_t rules_bytes(const struct oracle_config *config)
 {

@@ -1,5 +1,5 @@
 /* Models a Kafka partition and a consumer group as state machines, which the simulated broker drives
- * (models/broker/topics.h). Like a queue, they have no connection, log or clock.
+ * (models/broker/kafka/topics.h). Like a queue, they have no connection, log or clock.
  *
  * Their replicated state consists of the entries of an indexed queue, so replication needs to know nothing of them.
  * The entries of a partition are its records, and notes about them. Those of a group are only notes. A leader derives

@@ -1,5 +1,5 @@
 // The player of `crashq report`, which copies this file into each page. The page of `crashq explore` imports
-// its parts. analysis/report/animation.c and animation_logs.c describe the data.
+// its parts. analysis/report/animation/animation.c and animation_logs.c describe the data.
 // Names come from users, so they enter the page only as text nodes.
 
 /**

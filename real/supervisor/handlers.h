@@ -6,7 +6,7 @@
 
 #include <time.h>
 
-#include "real/supervisor/addresses.h"
+#include "real/supervisor/network/addresses.h"
 #include "real/supervisor/tree.h"
 
 typedef enum step handler(struct tree *tree, struct thread *thread);

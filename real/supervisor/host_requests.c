@@ -6,7 +6,7 @@
 #include <signal.h>
 
 #include "real/supervisor/handlers.h"
-#include "real/supervisor/links.h"
+#include "real/supervisor/network/links.h"
 
 static long on_host_enter(struct tree *tree, struct thread *thread, uint32_t host, const int64_t *values)
 {

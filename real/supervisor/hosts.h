@@ -14,7 +14,7 @@
 #include <stdint.h>
 
 #include "models/base/variate.h"
-#include "real/supervisor/process_set.h"
+#include "real/supervisor/sandbox/process_set.h"
 
 #define HOSTS_MAX 128 /* hosts have the numbers below this one */
 #define HOST_HUB HOSTS_MAX

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "real/supervisor/handlers.h"
-#include "real/supervisor/mounts.h"
+#include "real/supervisor/sandbox/mounts.h"
 
 #define PROCESSORS_MASK UINT64_C(3)
 #define PROCESSORS_RANGE "0-1\n"

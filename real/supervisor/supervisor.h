@@ -14,9 +14,9 @@
 
 #include <stdint.h>
 
-#include "real/supervisor/drop_packets.h"
 #include "real/supervisor/hosts.h"
-#include "real/supervisor/isolation.h"
+#include "real/supervisor/network/drop_packets.h"
+#include "real/supervisor/sandbox/isolation.h"
 #include "real/supervisor/tracer_event.h"
 
 #define SUPERVISOR_PROCESS_NAME "crashq-tracer" /* this descendant holds copies of the program's sockets */

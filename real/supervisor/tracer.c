@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "real/supervisor/handlers.h"
-#include "real/supervisor/links.h"
+#include "real/supervisor/network/links.h"
 
 #define TRACING                                                                                                        \
     (PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC |     \

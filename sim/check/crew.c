@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "models/base/check.h"
-#include "models/base/host_thread.h"
+#include "models/base/host/host_thread.h"
 
 struct member {
     struct crew *crew;

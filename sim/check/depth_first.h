@@ -21,8 +21,8 @@
 #define CRASHQ_CHECK_DEPTH_FIRST_H
 
 #include "sim/check/check.h"
-#include "sim/check/states.h"
-#include "sim/check/visited.h"
+#include "sim/check/storage/states.h"
+#include "sim/check/storage/visited.h"
 
 struct walks {
     struct visited met; /* hashes of the tuples that walks remember */

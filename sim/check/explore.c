@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "sim/check/random_walk.h"
+#include "sim/check/random_walks/random_walk.h"
 
 /* In the rounds, a fault is as unusual as this many actions out of order. */
 #define FAULT_COST 3

@@ -11,9 +11,9 @@
 
 #include "sim/check/check.h"
 #include "sim/check/crew.h"
-#include "sim/check/cache_prefetch.h"
-#include "sim/check/states.h"
-#include "sim/check/successor.h"
+#include "sim/check/steps/cache_prefetch.h"
+#include "sim/check/storage/states.h"
+#include "sim/check/steps/successor.h"
 #include "sim/check/depth_first.h"
 
 /* A schedule is explored with fewer orders after its last fault: there, an action out of order must concern the same

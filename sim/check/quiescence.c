@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/check/expansion.h"
-#include "sim/world/wire_tap.h"
+#include "sim/world/parts/wire_tap.h"
 
 static bool is_reconnection(const struct world_shape *shape, const struct action *action)
 {

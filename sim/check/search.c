@@ -5,7 +5,7 @@
 
 #include "models/base/check.h"
 #include "sim/check/election_bound.h"
-#include "sim/check/random_walk.h"
+#include "sim/check/random_walks/random_walk.h"
 
 /* ---- one level ---- */
 

@@ -7,7 +7,7 @@
 #include "sim/run/clocks.h"
 
 #include "models/base/check.h"
-#include "sim/world/shape_clocks.h"
+#include "sim/world/shape/shape_clocks.h"
 
 int64_t clocks_drifted_now_ns(const struct simulator *sim, uint32_t actor)
 {

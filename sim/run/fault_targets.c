@@ -3,9 +3,9 @@
 #include "models/base/check.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/run/guest_connections.h"
-#include "sim/world/shape_pipeline.h"
-#include "sim/world/shape_zones.h"
+#include "sim/run/guest/guest_connections.h"
+#include "sim/world/shape/shape_pipeline.h"
+#include "sim/world/shape/shape_zones.h"
 
 uint64_t fault_draw(const struct simulator *sim, uint32_t fault, enum fault_question question, uint64_t target)
 {

@@ -11,13 +11,13 @@
 #include "models/base/check.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
-#include "sim/run/autoscaler.h"
+#include "sim/run/workers/autoscaler.h"
 #include "sim/run/clocks.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/faults.h"
-#include "sim/run/guest_connections.h"
+#include "sim/run/guest/guest_connections.h"
 #include "sim/world/guest.h"
-#include "sim/world/shape_zones.h"
+#include "sim/world/shape/shape_zones.h"
 
 #define PPM INT64_C(1000000)
 #define RESET_NS (200 * NS_PER_MS) /* a node is assumed to send a packet within this time */

@@ -2,7 +2,7 @@
  * An idle heartbeat, for example, touches a connection that has long been unused, and does little else. */
 #include "sim/run/prefetch.h"
 
-#include "sim/run/detectors.h"
+#include "sim/run/detectors/detectors.h"
 #include "sim/world/large_world.h"
 
 #define ACTOR_BYTES 512U      /* most of the fixed state of a client */

@@ -1,15 +1,15 @@
-/* Reviews of liveness. The monitor must notice obligations that stay open for too long (models/oracle/liveness.c), but
- * it has no clock. So the simulator makes four reviews in the time that recovery may take (world_shape.recovery_ns).
- * Each review reports the circumstances that excuse a queue: nodes that are down or cannot reach each other, faults
- * that hit clients, and backlogs. */
+/* Reviews of liveness. The monitor must notice obligations that stay open for too long
+ * (models/oracle/liveness/liveness.c), but it has no clock. So the simulator makes four reviews in the time that
+ * recovery may take (world_shape.recovery_ns). Each review reports the circumstances that excuse a queue: nodes that
+ * are down or cannot reach each other, faults that hit clients, and backlogs. */
 #include <string.h>
 
 #include "models/base/bits.h"
 #include "models/base/check.h"
 #include "models/oracle/observed_wire.h"
-#include "sim/run/autoscaler.h"
 #include "sim/run/clocks.h"
-#include "sim/world/shape_risks.h"
+#include "sim/run/workers/autoscaler.h"
+#include "sim/world/shape/shape_risks.h"
 
 #define REVIEWS_PER_RECOVERY 4
 

@@ -19,13 +19,13 @@
 #include "models/base/draw.h"
 #include "models/base/units.h"
 #include "models/contract/node_clock.h"
-#include "sim/run/balancer.h"
 #include "sim/run/brokers/behaviour.h"
-#include "sim/run/event_queue.h"
-#include "sim/run/lossy_links.h"
+#include "sim/run/event_queue/event_queue.h"
+#include "sim/run/network/balancer.h"
+#include "sim/run/network/lossy_links.h"
 #include "sim/run/simulator.h"
 #include "sim/world/event.h"
-#include "sim/world/watch.h"
+#include "sim/world/parts/watch.h"
 
 enum due_kind {
     DUE_ARRIVE = BEHAVIOUR_COUNT, /* something arrives at an end; argument: enum action_kind */

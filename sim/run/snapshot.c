@@ -14,7 +14,7 @@
 #include "models/base/check.h"
 #include "models/base/host_reuse.h"
 #include "sim/run/simulator_state.h"
-#include "sim/run/verify.h"
+#include "sim/run/verify/verify.h"
 
 enum pass_kind { PASS_MEASURE, PASS_SAVE, PASS_RELEASE, PASS_RESTORE };
 

@@ -4,7 +4,7 @@
 #define CRASHQ_SNAPSHOT_H
 
 #include "models/base/arena.h"
-#include "sim/run/vector.h"
+#include "sim/run/event_queue/vector.h"
 
 struct state_pass;
 

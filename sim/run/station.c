@@ -2,9 +2,9 @@
 #include "models/base/check.h"
 #include "models/base/inlining.h"
 #include "models/base/units.h"
-#include "sim/run/dependencies.h"
-#include "sim/run/guest_connections.h"
-#include "sim/world/shape_pipeline.h"
+#include "sim/run/guest/guest_connections.h"
+#include "sim/run/workers/dependencies.h"
+#include "sim/world/shape/shape_pipeline.h"
 
 /* ---- work ----
  *

@@ -9,7 +9,7 @@ enum key_treatment {
     CHECKED_AS_RUN,   /* the search follows it, or the sample runs measure its effect (commands/lab/check/sample.c) */
     CHECKED_APART,    /* it is no setting of the simulated system */
     CHECKED_BY_KIND,  /* see enum fault_treatment */
-    /* Rules: a check passes only if it has seen them act (sim/world/coverage_goals.c) */
+    /* Rules: a check passes only if it has seen them act (sim/world/shape/coverage_goals.c) */
     GOAL_TTL,
     GOAL_MAX_LENGTH,
     GOAL_MAX_BYTES,

@@ -1,10 +1,10 @@
 /* See designs.h. The keys that a word such as `passive-async` stands for are in spellings_values.c. */
 #include "sim/scenario/designs.h"
 
-#include "sim/scenario/ignored.h"
-#include "sim/scenario/resets.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/keys/ignored.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/variants/resets.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 const char *const design_names[DESIGNS] = {"active", "passive-async", "passive-sync", "quorum", "none"};
 

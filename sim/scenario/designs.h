@@ -4,7 +4,7 @@
 #ifndef CRASHQ_SCENARIO_DESIGNS_H
 #define CRASHQ_SCENARIO_DESIGNS_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 enum design { DESIGN_ACTIVE, DESIGN_PASSIVE_ASYNC, DESIGN_PASSIVE_SYNC, DESIGN_QUORUM, DESIGN_NONE, DESIGNS };
 extern const char *const design_names[DESIGNS];

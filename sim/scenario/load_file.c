@@ -4,14 +4,14 @@
 
 #include <string.h>
 
-#include "sim/scenario/candidates.h"
 #include "sim/scenario/designs.h"
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/fault_templates.h"
-#include "sim/scenario/ignored.h"
+#include "sim/scenario/keys/ignored.h"
 #include "sim/scenario/source.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/typing_repair.h"
+#include "sim/scenario/variants/candidates.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/variants/fault_templates.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/typing_repair.h"
 
 /* A list with one problem that has no place. */
 static GPtrArray *one_problem(const char *file, char *message)

@@ -6,12 +6,12 @@
 
 #include <string.h>
 
-#include "sim/scenario/key_names.h"
-#include "sim/scenario/formats.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/problem.h"
+#include "sim/scenario/suggestions/key_names.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/problem.h"
 #include "sim/scenario/tables.h"
 
 const struct measure_short measure_shorts[] = {

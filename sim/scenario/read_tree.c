@@ -1,17 +1,17 @@
 /* Reads a file into a tree without checking its values. Commands such as `crashq test` complete that tree, and then
  * load it as a scenario. */
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/formats.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 #include <string.h>
 
 #include "sim/scenario/loading.h"
-#include "sim/scenario/resets.h"
 #include "sim/scenario/source.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/typing_repair.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/variants/resets.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/typing_repair.h"
 
 /* Replaces `root` by the tree of one variant. Returns NULL after a problem. */
 static struct tree_node *variant_tree(struct loading *loading, struct tree_node *root, const char *variant)

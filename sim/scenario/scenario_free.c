@@ -1,10 +1,10 @@
 /* Frees a scenario. */
 #include "sim/scenario/changing_load.h"
-#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/load_zones.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/sections/load_zones.h"
+#include "sim/scenario/yaml/tree.h"
 
 static void lists_free(struct scenario *scenario)
 {

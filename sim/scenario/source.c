@@ -4,16 +4,16 @@
 
 #include <string.h>
 
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/formats.h"
-#include "sim/scenario/letter_case.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/paste_repair.h"
-#include "sim/scenario/scale.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/typing_repair.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/spellings/letter_case.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/variants/scale.h"
 #include "sim/scenario/version.h"
+#include "sim/scenario/yaml/paste_repair.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/typing_repair.h"
 
 /* Reports print names as they are loaded. A refusal would lock users out of stored results with such names. Routing
  * keys keep their bytes, which decide where messages go. `key` is the key or the path above the node. */

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_SCENARIO_SOURCE_H
 #define CRASHQ_SCENARIO_SOURCE_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* In the tree, old spellings outside of variants are translated, and values have visible escapes in place of control
  * characters. Returns NULL if the text is unreadable. The caller frees the tree. */

@@ -4,7 +4,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 struct scenario_tables scenario_tables;
 

@@ -7,7 +7,7 @@
 #define CRASHQ_WORLD_BLOCKS_H
 
 #include "sim/world/part.h"
-#include "sim/world/watch.h"
+#include "sim/world/parts/watch.h"
 
 /* An actor: the host's state, then the core's own block. When the process is down, only `booted` and `crashes` are
  * set, except in a producer. A node that is starting is down for all others: it refuses connections. */

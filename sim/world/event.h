@@ -150,7 +150,7 @@ struct event {
 #define LOST_SKIPPED (UINT64_C(1) << 36)     /* by a group, although its log had it */
 #define LOST_ERASED (UINT64_C(1) << 37)      /* this and the next: see commands/study/trace/record_fate.h */
 #define LOST_UNPROCESSED (UINT64_C(1) << 38)
-#define LOST_FORGOTTEN (UINT64_C(1) << 42) /* it does not count as lost: see analysis/measures/forgotten.h */
+#define LOST_FORGOTTEN (UINT64_C(1) << 42) /* it does not count as lost: see analysis/measures/messages/forgotten.h */
 #define REMOVED_STAYS (UINT64_C(1) << 8)     /* until its dead letter is confirmed */
 
 /* Whether the node no longer has the message in that queue. */

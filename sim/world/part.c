@@ -7,7 +7,7 @@
 #include "models/base/host.h"
 #include "models/base/inlining.h"
 #include "sim/world/blocks.h"
-#include "sim/world/monitor.h"
+#include "sim/world/parts/monitor.h"
 
 uint64_t part_block_bytes(const struct world_shape *shape, uint32_t part)
 {

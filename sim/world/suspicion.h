@@ -10,7 +10,7 @@
 #define CRASHQ_WORLD_SUSPICION_H
 
 #include "sim/world/action.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* SUSPECT, GIVE_UP or HANG_UP: the action of this detector of the scenario when its peer is silent. */
 enum action_kind suspicion_action(const struct world_shape *shape, uint32_t detector);

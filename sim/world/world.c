@@ -9,12 +9,12 @@
 #include "models/base/host.h"
 #include "models/base/host_reuse.h"
 #include "models/broker/broker.h"
-#include "sim/world/cascade.h"
+#include "sim/world/actions/cascade.h"
 #include "sim/world/large_world.h"
 #include "sim/world/models.h"
+#include "sim/world/parts/wire_tap.h"
 #include "sim/world/takers.h"
 #include "sim/world/text.h"
-#include "sim/world/wire_tap.h"
 
 #define BLOCK_ALIGNMENT UINT64_C(64)
 

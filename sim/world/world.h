@@ -11,7 +11,7 @@
 
 #include "sim/world/action.h"
 #include "sim/world/history.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 struct world;
 

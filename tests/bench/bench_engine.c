@@ -16,7 +16,7 @@
 #include "models/base/draw.h"
 #include "models/base/units.h"
 #include "models/base/variate.h"
-#include "sim/run/event_queue.h"
+#include "sim/run/event_queue/event_queue.h"
 #include "tests/bench/bench.h"
 #include "tests/support/heap4.h"
 

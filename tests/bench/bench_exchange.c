@@ -6,7 +6,7 @@
 
 #include "models/base/check.h"
 #include "models/base/draw.h"
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 #include "tests/bench/bench.h"
 
 enum { BINDINGS = 10000, WORDS_EACH = 4, KEYS = 1 << 12, VOCABULARY = 50, BLOCK_BYTES = 1 << 24 };

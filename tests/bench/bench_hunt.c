@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "commands/lab/search/branches.h"
 #include "commands/lab/search/search.h"
+#include "commands/lab/search/swarm/branches.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/run/simulator.h"

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "analysis/engine/engine.h"
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "models/base/check.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 enum { FEATURES_MAX = 1024, OFTEN = 10 };
 

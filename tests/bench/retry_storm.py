@@ -14,7 +14,7 @@ from pathlib import Path
 
 import simpy
 
-SCENARIO = Path(__file__).parents[1] / "sim/run/dependencies/retry-storm.yaml"
+SCENARIO = Path(__file__).parents[1] / "sim/run/workers/retry-storm.yaml"
 RUNS = 20
 
 

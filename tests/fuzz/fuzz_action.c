@@ -4,7 +4,7 @@
 
 #include "models/base/check.h"
 #include "sim/world/action.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 #include "tests/support/small_scenario.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "models/base/rate_curve.h"
-#include "sim/scenario/column.h"
-#include "sim/scenario/timestamp.h"
-#include "sim/scenario/rate_file.h"
+#include "sim/scenario/csv/column.h"
+#include "sim/scenario/csv/timestamp.h"
+#include "sim/scenario/csv/rate_file.h"
 #include "tests/fuzz/bytes_file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

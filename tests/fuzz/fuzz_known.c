@@ -1,7 +1,7 @@
 /* A list of known defects. A valid list can be matched, and is still valid after --known has written it on one line. */
 #include "models/base/check.h"
 #include "real/brokers/workload/workload.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static struct tree_node *valid_list(const char *text, size_t size)
 {

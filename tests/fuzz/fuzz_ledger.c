@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/result/serve_session.h"
+#include "analysis/result/serve/serve_session.h"
 #include "real/programs/serve/serve.h"
 #include "sim/scenario/load.h"
 

@@ -4,7 +4,7 @@
 
 #include "commands/lab/protocol/lines.h"
 #include "models/base/check.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 #define NODES 3
 

@@ -2,7 +2,7 @@
  * problem or a scenario, and each input that can be read is written in a form that reads as the same input. */
 #include <string.h>
 
-#include "analysis/result/serve_session.h"
+#include "analysis/result/serve/serve_session.h"
 #include "sim/scenario/load.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -20,7 +20,7 @@ same_code() { # program, program
 # Prints what the unit tests of a folder of models say about the change in a tree. They are compiled only once, without the change.
 unit_tests() { # tree, folder
   local test programs=()
-  for test in "tests/models/$2"/test_*.c; do programs+=("build/${mode:?}/${test%.c}"); done
+  while read -r test; do programs+=("build/${mode:?}/${test%.c}"); done < <(find "tests/models/$2" -name 'test_*.c' | sort)
   { make --no-print-directory -s -j2 MODE="$mode" "${programs[@]}" && cp -a tests "$1/" && ln -s "${top:?}/scenarios" "$1/" &&
     find "build/$mode/tests/support" "build/$mode/tests/models/$2" -name '*.[od]' -exec cp -a --parents -t "$1" {} +; } >"$1/test.log" 2>&1 ||
     { echo 'the unit tests do not build'; return; }

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_TESTS_HEAP4_H
 #define CRASHQ_TESTS_HEAP4_H
 
-#include "sim/run/radix_heap.h"
+#include "sim/run/event_queue/radix_heap.h"
 
 struct heap4 {
     struct vector entries; /* struct due_entry */

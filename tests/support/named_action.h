@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "sim/world/action.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 static inline struct action named_action(const struct world_shape *shape, const char *name)
 {

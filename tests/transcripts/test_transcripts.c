@@ -2,7 +2,7 @@
  * folder is a test. It begins with a scenario that has one queue and one producer. The nodes boot and connect; after
  * that, nothing happens without a command, and no time passes. Commands begin with "> ":
  *
- *   ACTION [x5]      an action of sim/world/action_text.c, such as "crash n1" or "timer n2 election"; five times
+ *   ACTION [x5]      an action of sim/world/actions/action_text.c, such as "timer n2 election"; five times
  *   settle           delivers frames, opens and closes connections and completes fsyncs, until nothing is pending
  *     ... quietly      and writes nothing
  *     ... watching n3  and writes only the frames from and to n3, and all changes of roles

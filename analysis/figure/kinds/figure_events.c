@@ -3,9 +3,9 @@
 #include <stdio.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/figure/lanes.h"
+#include "analysis/figure/kinds/lanes.h"
 #include "analysis/measures/measures.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 /* The rows that fit on a page. */
 enum { LANES_MAX = 14 };

@@ -2,11 +2,11 @@
  * phases of each change of the leader. An episode is a group of injected faults whose outages overlap. */
 #include <math.h>
 
-#include "analysis/figure/lanes.h"
+#include "analysis/figure/kinds/lanes.h"
 #include "analysis/measures/measures.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/numbers.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 enum { FAILOVERS_MAX = 50 }; /* the rows that fit on a page */
 

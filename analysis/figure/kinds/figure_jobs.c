@@ -2,9 +2,9 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/figure/lanes.h"
-#include "analysis/result/job_times.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/figure/kinds/lanes.h"
+#include "analysis/result/scorecard/job_times.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 enum { BARS_MAX = 24 };
 

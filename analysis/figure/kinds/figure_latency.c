@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "analysis/figure/main_measures.h"
-#include "analysis/measures/latency_bins.h"
+#include "analysis/measures/messages/latency_bins.h"
 #include "analysis/text/say.h"
 #include "sim/scenario/version.h"
 

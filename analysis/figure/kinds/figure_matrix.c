@@ -3,7 +3,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 #include "analysis/text/say.h"
 
 enum { COLUMNS_MAX = 8, ROWS_MAX = 40, COLUMNS_ON_A_PAGE = 4 };

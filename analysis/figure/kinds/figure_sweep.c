@@ -8,7 +8,7 @@
 #include "analysis/measures/comparison.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/say.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 #define PANELS_OF_PAGE 12
 

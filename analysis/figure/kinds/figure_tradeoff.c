@@ -3,10 +3,10 @@
  * the confirm latency, or if there are too many rows, each variant is a point instead. */
 #include <math.h>
 
+#include "analysis/figure/kinds/tradeoff_table.h"
 #include "analysis/figure/main_measures.h"
 #include "analysis/figure/run_dots.h"
-#include "analysis/figure/tradeoff_table.h"
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 #include "analysis/text/measure_traits.h"
 
 #define STYLES 8     /* colours and marks that a reader can tell apart */

@@ -6,7 +6,7 @@
 #include "analysis/figure/main_measures.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/say.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 /* Rates above this multiple of the offered rate leave the panel, and a note gives the highest one. */
 #define BURST_MAX 2

@@ -2,8 +2,8 @@
  * configuration (variant) with such events, and for each expectation; the lane of the faults has one for each fault. */
 #include <math.h>
 
+#include "analysis/figure/kinds/timeline_marks.h"
 #include "analysis/figure/main_measures.h"
-#include "analysis/figure/timeline_marks.h"
 #include "analysis/measures/measures.h"
 #include "analysis/text/numbers.h"
 

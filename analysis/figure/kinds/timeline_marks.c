@@ -6,8 +6,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/figure/timeline_marks.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/figure/kinds/timeline_marks.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/score_rows.h"
 
 static const struct {

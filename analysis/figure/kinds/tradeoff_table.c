@@ -2,7 +2,7 @@
  *
  * Without --measure, crashq chooses what to plot, and releases choose differently. Programs read the columns by name,
  * so the measures of the summary are followed by a fixed set of harms and costs, and then by any other plotted one. */
-#include "analysis/figure/tradeoff_table.h"
+#include "analysis/figure/kinds/tradeoff_table.h"
 
 #include <math.h>
 

@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "analysis/measures/censoring.h"
-#include "analysis/measures/drain_time.h"
-#include "analysis/measures/failing_work.h"
-#include "analysis/measures/groups.h"
-#include "analysis/measures/job_measures.h"
 #include "analysis/measures/measures_parts.h"
-#include "analysis/measures/unserved_jobs.h"
+#include "analysis/measures/messages/drain_time.h"
+#include "analysis/measures/messages/groups.h"
+#include "analysis/measures/workers/failing_work.h"
+#include "analysis/measures/workers/job_measures.h"
+#include "analysis/measures/workers/unserved_jobs.h"
 
 static struct value_range at_least(unsigned censored, double value)
 {

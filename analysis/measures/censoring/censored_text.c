@@ -1,6 +1,6 @@
 /* Writes the sentences that explain a censored measure: a value that is only a bound, because the run ended too early.
  * They give the reason, such as "the queue q was still down when the run ended", and the options for a longer run. */
-#include "analysis/measures/censored_text.h"
+#include "analysis/measures/censoring/censored_text.h"
 
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/measures_parts.h"

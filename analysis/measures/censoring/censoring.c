@@ -15,12 +15,12 @@
 #include "analysis/measures/censoring.h"
 
 #include "analysis/jobs/totals.h"
-#include "analysis/measures/censored_text.h"
-#include "analysis/measures/dead_letters.h"
-#include "analysis/measures/groups.h"
+#include "analysis/measures/censoring/censored_text.h"
 #include "analysis/measures/measures_parts.h"
+#include "analysis/measures/messages/dead_letters.h"
+#include "analysis/measures/messages/groups.h"
+#include "analysis/measures/messages/pipeline.h"
 #include "analysis/measures/outages.h"
-#include "analysis/measures/pipeline.h"
 #include "models/base/rate_curve.h"
 
 static struct censoring *censoring_of(struct censoring **censoring)

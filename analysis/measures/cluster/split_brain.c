@@ -1,5 +1,5 @@
 /* See split_brain.h. */
-#include "analysis/measures/split_brain.h"
+#include "analysis/measures/cluster/split_brain.h"
 
 #include <math.h>
 

@@ -3,18 +3,18 @@
  * A mean is `near` a value if its 99.9 % confidence interval contains the value and is not wider than the tolerance on
  * either side. If the interval contains the value but is wider, there were too few runs, and the expectation is neither
  * held nor broken. */
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 
 #include <math.h>
 
-#include "analysis/measures/censored_text.h"
-#include "analysis/measures/expect_backstop.h"
+#include "analysis/measures/censoring/censored_text.h"
+#include "analysis/measures/expect/expect_backstop.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/expect_value.h"
-#include "analysis/measures/expect_percentages.h"
-#include "analysis/measures/expect_pooled.h"
-#include "analysis/measures/expect_scaled.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/expect/expect_percentages.h"
+#include "analysis/measures/expect/expect_pooled.h"
+#include "analysis/measures/expect/expect_scaled.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/measures/visibility.h"
 #include "analysis/statistics/statistics.h"
 #include "analysis/text/measure_traits.h"

@@ -1,15 +1,15 @@
 /* See expect_backstop.h. Each UNSURE verdict comes with the options that would decide it. */
-#include "analysis/measures/expect_backstop.h"
+#include "analysis/measures/expect/expect_backstop.h"
 
 #include <math.h>
 
-#include "analysis/measures/censored_text.h"
+#include "analysis/measures/censoring/censored_text.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/expect_value.h"
-#include "analysis/measures/groups.h"
-#include "analysis/measures/missed_downtime.h"
-#include "analysis/measures/overload.h"
-#include "analysis/measures/unserved_jobs.h"
+#include "analysis/measures/messages/groups.h"
+#include "analysis/measures/series/missed_downtime.h"
+#include "analysis/measures/workers/overload.h"
+#include "analysis/measures/workers/unserved_jobs.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
 

@@ -4,7 +4,7 @@
 #ifndef CRASHQ_MEASURES_EXPECT_BACKSTOP_H
 #define CRASHQ_MEASURES_EXPECT_BACKSTOP_H
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 
 /* Turns a result that held into an untested one, with its gap and advice. It also gives advice for an untested
  * `jobs.overload`. */

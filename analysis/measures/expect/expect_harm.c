@@ -5,7 +5,7 @@
 
 #include <math.h>
 
-#include "analysis/measures/expect_percentages.h"
+#include "analysis/measures/expect/expect_percentages.h"
 #include "analysis/measures/expect_value.h"
 #include "analysis/measures/thresholds.h"
 #include "analysis/text/measure_names.h"

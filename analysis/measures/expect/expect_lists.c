@@ -3,7 +3,7 @@
  * expectation untested, but never decides it. */
 #include <math.h>
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 
 static struct measure entry_at(const struct measure_entries *entries, guint index)
 {

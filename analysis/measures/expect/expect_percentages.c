@@ -1,11 +1,11 @@
 /* See expect_percentages.h. */
-#include "analysis/measures/expect_percentages.h"
+#include "analysis/measures/expect/expect_percentages.h"
 
 #include <math.h>
 
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 
 G_STATIC_ASSERT(HARM_NAMES <= 64); /* the bits of scenario_expectation.percentages */
 

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_EXPECT_PERCENTAGES_H
 #define CRASHQ_EXPECT_PERCENTAGES_H
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/text/severity.h"
 
 /* The messages that are 100 %: those attempted in the whole run, or for the expectation's queue or producer group. */

@@ -4,13 +4,13 @@
  * That interval covers only the failures that occurred in the runs, but most downtime can come from rare overlaps that
  * did not. The failure rates give the share of the time in such states. A pass must also hold if all of it is an
  * outage. */
-#include "analysis/measures/expect_pooled.h"
+#include "analysis/measures/expect/expect_pooled.h"
 
 #include <math.h>
 
 #include "analysis/measures/expect_value.h"
-#include "analysis/measures/missed_downtime.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/missed_downtime.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
 

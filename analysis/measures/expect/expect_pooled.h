@@ -3,7 +3,7 @@
 #ifndef CRASHQ_EXPECT_POOLED_H
 #define CRASHQ_EXPECT_POOLED_H
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 
 bool expectation_is_pooled(const struct scenario *scenario, const struct scenario_expectation *expectation,
                            const struct measures *const *runs, size_t count);

@@ -6,16 +6,16 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/censored_text.h"
-#include "analysis/measures/expect.h"
+#include "analysis/measures/censoring/censored_text.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/measures/expect_value.h"
-#include "analysis/measures/groups.h"
 #include "analysis/measures/measures_parts.h"
-#include "analysis/measures/missed_downtime.h"
+#include "analysis/measures/messages/groups.h"
+#include "analysis/measures/series/missed_downtime.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/severity.h"
-#include "sim/scenario/formats.h"
+#include "sim/scenario/spellings/formats.h"
 
 /* One expectation, and the run against which it is checked. */
 struct expect_query {

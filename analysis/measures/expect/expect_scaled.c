@@ -3,19 +3,19 @@
  * An event in the simulated part also happens in the whole, but the other parts can add to it. So counts and maxima
  * have no upper bound. A measure whose error is unknown has no bounds at all. The share on time comes with its range
  * (analysis/jobs/totals.c). None of these ranges holds if scale_doubts.c finds a reason against it. */
-#include "analysis/measures/expect_scaled.h"
+#include "analysis/measures/expect/expect_scaled.h"
 
 #include <math.h>
 
+#include "analysis/measures/expect/scale_doubts.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/expect_value.h"
-#include "analysis/measures/groups.h"
-#include "analysis/measures/missed_downtime.h"
-#include "analysis/measures/scale_doubts.h"
+#include "analysis/measures/messages/groups.h"
+#include "analysis/measures/series/missed_downtime.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
 #include "models/base/units.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 
 enum { GAPS_TO_MEET_A_STOP = 3 };
 enum { TAIL_MESSAGES_MIN = 10 }; /* a percentile with fewer messages beyond it is as uncertain as a maximum */

@@ -1,12 +1,12 @@
 /* Finds the outage thresholds on which the verdict of an expectation depends, so that reports can print them. */
 #include <math.h>
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/thresholds.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
-#include "sim/scenario/formats.h"
+#include "sim/scenario/spellings/formats.h"
 
 /* The measure for the queue of `path`, or for the whole run if `path` names no queue. */
 static double scoped_value(const struct measures *run, const char *path, const char *name)

@@ -9,9 +9,9 @@
 #include <math.h>
 
 #include "analysis/jobs/totals.h"
+#include "analysis/measures/expect/expect_scaled.h"
 #include "analysis/measures/expect_harm.h"
-#include "analysis/measures/expect_scaled.h"
-#include "analysis/measures/groups.h"
+#include "analysis/measures/messages/groups.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/score_rows.h"
 

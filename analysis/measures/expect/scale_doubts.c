@@ -1,17 +1,17 @@
 /* A part of a system can miss what decides the whole. It may see too few of some job or event, one worker can disturb
  * all others, and the nodes keep limits that only the full load reaches. */
-#include "analysis/measures/scale_doubts.h"
+#include "analysis/measures/expect/scale_doubts.h"
 
 #include <math.h>
 
+#include "analysis/measures/series/timeline.h"
 #include "analysis/measures/thresholds.h"
-#include "analysis/measures/timeline.h"
 #include "analysis/text/numbers.h"
 #include "models/base/rate_curve.h"
 #include "models/base/window_sizes.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/pipeline.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 #include "sim/scenario/zones.h"
 
 enum { JOBS_MIN = 20 }; /* with this many due on average, a run without any is rarer than one in a hundred million */

@@ -1,10 +1,10 @@
 /* Tracks dead letters, so that a run can count the lost and the waiting ones. A message dies when its queue removes it,
  * for example after a TTL, and can then move to another queue. A journey is the history of one such message, with a
  * stay for each queue that it enters. */
-#include "analysis/measures/dead_letters.h"
+#include "analysis/measures/messages/dead_letters.h"
 
+#include "analysis/measures/messages/rules.h"
 #include "analysis/measures/outages.h"
-#include "analysis/measures/rules.h"
 #include "models/contract/pipelines.h"
 
 struct stay {

@@ -1,10 +1,10 @@
 /* See drain_time.h. */
-#include "analysis/measures/drain_time.h"
+#include "analysis/measures/messages/drain_time.h"
 
 #include <math.h>
 
 #include "analysis/measures/measures_parts.h"
-#include "sim/scenario/offered_load.h"
+#include "sim/scenario/derived/offered_load.h"
 
 enum { SIMILAR_BACKLOG = 2 }; /* an earlier backlog predicts the drain time of one up to this many times its size */
 

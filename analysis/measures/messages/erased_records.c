@@ -1,6 +1,6 @@
 /* Counts the records that a partition of a Kafka-style log lost after all consumer groups had processed them. A branch
  * is the series of records that one leader appended. A new leader with a shorter log erases the end of a branch. */
-#include "analysis/measures/erased_records.h"
+#include "analysis/measures/messages/erased_records.h"
 
 struct branch {
     uint64_t term;

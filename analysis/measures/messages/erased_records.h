@@ -7,7 +7,7 @@
 #ifndef CRASHQ_MEASURES_ERASED_RECORDS_H
 #define CRASHQ_MEASURES_ERASED_RECORDS_H
 
-#include "analysis/measures/intervals.h"
+#include "analysis/measures/series/intervals.h"
 
 struct erasures {
     GArray *branches; /* NULL: the partition had no leader yet */

@@ -1,7 +1,7 @@
 /* See forgotten.h. For each violation (breach), the oracle gives a count but names only one message, so the others are
  * looked up in the recorder's ledgers. A message that was processed but not yet acknowledged is no longer in a ledger.
  * Such messages account for the rest of the oracle's count. */
-#include "analysis/measures/forgotten.h"
+#include "analysis/measures/messages/forgotten.h"
 
 #include <math.h>
 

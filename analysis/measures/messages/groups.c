@@ -1,5 +1,5 @@
 /* Keeps the tallies of producer groups and partitions. Each producer record points to at most one of each. */
-#include "analysis/measures/groups.h"
+#include "analysis/measures/messages/groups.h"
 
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/measures_parts.h"

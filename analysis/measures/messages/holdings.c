@@ -3,9 +3,9 @@
  * A node holds a message if it is in memory, or in the part of the log that survived a crash. A message is `kept` at
  * the end of the run if a node holds it that may still serve it. For a passive queue, that is a member of the newest
  * in-sync set. */
-#include "analysis/measures/dead_letters.h"
-#include "analysis/measures/drain_time.h"
 #include "analysis/measures/measures_parts.h"
+#include "analysis/measures/messages/dead_letters.h"
+#include "analysis/measures/messages/drain_time.h"
 #include "models/contract/observed_host.h"
 
 /* A follower that is down still has the messages that its leader has removed since. */

@@ -1,9 +1,9 @@
 /* Builds histograms.csv: the histograms of the confirm, delivery and completion latencies of all queues together. Each
  * bin also counts the waits that the run cut short (censored), whose true latency can be longer. */
-#include "analysis/measures/latency_bins.h"
+#include "analysis/measures/messages/latency_bins.h"
 
 #include "analysis/measures/censoring.h"
-#include "analysis/measures/pipeline.h"
+#include "analysis/measures/messages/pipeline.h"
 #include "analysis/measures/recorder.h"
 #include "analysis/text/digits.h"
 #include "models/base/units.h"

@@ -1,11 +1,11 @@
 /* Computes the totals of a pipeline (pipeline.h) from the records of its jobs. A message without a record belongs to a
  * job that is done, so it can only be a duplicate. */
-#include "analysis/measures/pipeline.h"
+#include "analysis/measures/messages/pipeline.h"
 
 #include "analysis/measures/censoring.h"
-#include "analysis/measures/groups.h"
-#include "analysis/measures/periods.h"
+#include "analysis/measures/messages/groups.h"
 #include "analysis/measures/recorder_copy.h"
+#include "analysis/measures/series/periods.h"
 #include "models/contract/observed_clients.h"
 #include "models/contract/pipelines.h"
 

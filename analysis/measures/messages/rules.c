@@ -1,9 +1,9 @@
 /* Counts, during a run, the messages that queue rules remove, such as a TTL or a length limit. It also records memory
  * and disk alarms, and confirms that stop waiting for replicas. measures_rules.c reads the counts. */
-#include "analysis/measures/rules.h"
+#include "analysis/measures/messages/rules.h"
 
-#include "analysis/measures/dead_letters.h"
-#include "analysis/measures/groups.h"
+#include "analysis/measures/messages/dead_letters.h"
+#include "analysis/measures/messages/groups.h"
 #include "analysis/measures/outages.h"
 #include "models/contract/observed_nodes.h"
 #include "sim/scenario/active_rejections.h"

@@ -1,10 +1,10 @@
 /* Measures Kafka-style topics, which scenarios call logs. It follows the offsets of each partition and consumer group
  * to find lag and lost or duplicated records. A record counts as consumed when all groups have processed it. */
-#include "analysis/measures/topics.h"
+#include "analysis/measures/messages/topics.h"
 
-#include "analysis/measures/erased_records.h"
-#include "analysis/measures/groups.h"
 #include "analysis/measures/measures_parts.h"
+#include "analysis/measures/messages/erased_records.h"
+#include "analysis/measures/messages/groups.h"
 #include "analysis/measures/outages.h"
 #include "models/contract/observed_nodes.h"
 #include "models/contract/observed_topics.h"

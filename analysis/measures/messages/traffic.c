@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "analysis/measures/censoring.h"
-#include "analysis/measures/groups.h"
+#include "analysis/measures/messages/groups.h"
 
 void traffic_init(struct queue_traffic *traffic, const struct scenario *scenario, struct thresholds thresholds)
 {

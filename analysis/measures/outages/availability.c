@@ -1,6 +1,6 @@
 /* Windows, outages and their causes. An outage is a maximal sequence of windows that are down. Windows without requests
  * neither end nor prolong it. */
-#include "analysis/measures/availability.h"
+#include "analysis/measures/outages/availability.h"
 
 #include <math.h>
 

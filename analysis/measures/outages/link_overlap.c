@@ -1,6 +1,6 @@
 /* Compares the ends of two link faults. A role or a random target can be any node, and a zone can contain any
  * client. */
-#include "analysis/measures/link_overlap.h"
+#include "analysis/measures/outages/link_overlap.h"
 
 /* NULL stands for every node and client. */
 static bool ends_may_meet(const struct scenario_selector *one, const struct scenario_selector *other)

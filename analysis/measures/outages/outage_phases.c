@@ -1,7 +1,7 @@
 /* Collects the standstills of a queue, and cuts them to its outages. outage_phases.h has a diagram. */
-#include "analysis/measures/outage_phases.h"
+#include "analysis/measures/outages/outage_phases.h"
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 
 /* A slow service pauses between any two answers. So besides its longest stop, an outage lists only those that last
  * this many times the minimum length. */

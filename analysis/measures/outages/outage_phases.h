@@ -11,7 +11,7 @@
 #ifndef CRASHQ_OUTAGE_PHASES_H
 #define CRASHQ_OUTAGE_PHASES_H
 
-#include "analysis/measures/periods.h"
+#include "analysis/measures/series/periods.h"
 #include "analysis/measures/thresholds.h"
 
 struct stops {          /* of one side of a queue */

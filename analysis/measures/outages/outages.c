@@ -4,10 +4,10 @@
 
 #include <string.h>
 
-#include "analysis/measures/drain_time.h"
 #include "analysis/measures/measures_parts.h"
-#include "analysis/measures/pipeline.h"
-#include "analysis/measures/unserved_jobs.h"
+#include "analysis/measures/messages/drain_time.h"
+#include "analysis/measures/messages/pipeline.h"
+#include "analysis/measures/workers/unserved_jobs.h"
 #include "models/contract/observed_clients.h"
 #include "sim/world/models.h"
 

@@ -3,10 +3,10 @@
  * But work also waits in the buffer of a consumer, as dead letters, and while a TTL or a length limit removes messages
  * that no consumer takes. This file collects these waits, and joins them with `outage.delivery` at the end of the
  * run. */
-#include "analysis/measures/failing_work.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
-#include "analysis/measures/unserved_jobs.h"
+#include "analysis/measures/workers/failing_work.h"
+#include "analysis/measures/workers/unserved_jobs.h"
 
 void processing_waited(const struct recorder *recorder, struct queue_traffic *traffic, const struct serving *consumers,
                        struct time_span wait)

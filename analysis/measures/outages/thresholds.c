@@ -5,15 +5,15 @@
 #include <math.h>
 
 #include "analysis/measures/expect_harm.h"
-#include "analysis/measures/link_overlap.h"
 #include "analysis/measures/measures.h"
-#include "analysis/measures/missed_downtime.h"
+#include "analysis/measures/outages/link_overlap.h"
+#include "analysis/measures/series/missed_downtime.h"
 #include "analysis/text/measure_traits.h"
 #include "sim/scenario/changing_load.h"
 #include "sim/scenario/job_settings.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/pipeline.h"
-#include "sim/scenario/situations.h"
+#include "sim/scenario/profiles/situations.h"
 #include "sim/scenario/zones.h"
 
 #define MEDIAN (UINT64_MAX / 2)

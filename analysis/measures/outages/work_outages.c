@@ -1,11 +1,11 @@
 /* Computes `outage.work` and `availability.work`: the delivery measures, with the stops of failing_work.h and the jobs
  * of unserved_jobs.h added. */
 #include "analysis/jobs/totals.h"
-#include "analysis/measures/failing_work.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
-#include "analysis/measures/timeline.h"
-#include "analysis/measures/unserved_jobs.h"
+#include "analysis/measures/series/timeline.h"
+#include "analysis/measures/workers/failing_work.h"
+#include "analysis/measures/workers/unserved_jobs.h"
 
 void work_outages_join(const struct recorder *recorder, uint32_t queue, const GArray *outages, const GArray *faults)
 {

@@ -3,7 +3,7 @@
  *
  * New values wait in a list, and enter their slots together. So their cache misses overlap, and a histogram with few
  * values needs no buckets, which take 8 KiB each. */
-#include "analysis/measures/histogram.h"
+#include "analysis/measures/series/histogram.h"
 
 #include <assert.h>
 #include <glib.h>

@@ -1,4 +1,4 @@
-#include "analysis/measures/intervals.h"
+#include "analysis/measures/series/intervals.h"
 
 /* The first span that ends at `number` or later. */
 static guint span_find(const GArray *list, uint64_t number)

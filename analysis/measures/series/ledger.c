@@ -1,4 +1,4 @@
-#include "analysis/measures/ledger.h"
+#include "analysis/measures/series/ledger.h"
 
 #include <glib.h>
 #include <string.h>

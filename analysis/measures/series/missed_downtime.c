@@ -1,9 +1,9 @@
 /* Bounds the downtime that a run can miss because no message was sent during it. missed_downtime.h explains why. */
-#include "analysis/measures/missed_downtime.h"
+#include "analysis/measures/series/missed_downtime.h"
 
 #include <math.h>
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/text/numbers.h"
 #include "models/base/rate_curve.h"
 

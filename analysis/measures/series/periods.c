@@ -1,5 +1,5 @@
 /* Joins, searches and shortens lists of periods, such as the outages of a queue. */
-#include "analysis/measures/periods.h"
+#include "analysis/measures/series/periods.h"
 
 GArray *periods_new(void)
 {

@@ -1,4 +1,4 @@
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 
 #include "analysis/measures/recorder_copy.h"
 #include "analysis/measures/measures.h"

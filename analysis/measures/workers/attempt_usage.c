@@ -1,5 +1,5 @@
 /* Adds up the attempts of each consumer group and the calls of each dependency, by window (attempt_usage.h). */
-#include "analysis/measures/attempt_usage.h"
+#include "analysis/measures/workers/attempt_usage.h"
 
 #include "analysis/measures/measures_parts.h"
 #include "models/base/check.h"

@@ -1,5 +1,5 @@
 /* Follows the calls of each queue to each dependency, and records when they stopped (failing_work.h). */
-#include "analysis/measures/failing_work.h"
+#include "analysis/measures/workers/failing_work.h"
 
 #define ONE_IN_A_MILLION (UINT64_MAX - UINT64_MAX / 1000000)
 #define NO_SPAN ((struct time_span){-1, -1})

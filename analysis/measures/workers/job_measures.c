@@ -1,12 +1,12 @@
 /* Connects the records of jobs to the recorder (job_measures.h). */
-#include "analysis/measures/job_measures.h"
+#include "analysis/measures/workers/job_measures.h"
 
-#include "analysis/measures/attempt_usage.h"
-#include "analysis/measures/failing_work.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"
-#include "analysis/measures/overload.h"
-#include "analysis/measures/unserved_jobs.h"
+#include "analysis/measures/workers/attempt_usage.h"
+#include "analysis/measures/workers/failing_work.h"
+#include "analysis/measures/workers/overload.h"
+#include "analysis/measures/workers/unserved_jobs.h"
 
 /* These changes begin a wait, or judge one. The others matter only during a wait. */
 static void delivery_changed(void *recorder, struct job_delivery *delivery, enum delivery_change change, int64_t now_ns)

@@ -1,8 +1,8 @@
 /* Counts the due and the started jobs of each queue by window, and decides whether they pile up (overload.h). */
-#include "analysis/measures/overload.h"
+#include "analysis/measures/workers/overload.h"
 
 #include "analysis/measures/measures_parts.h"
-#include "analysis/measures/steady_load.h"
+#include "analysis/measures/workers/steady_load.h"
 
 enum { WINDOWS = 64, QUARTERS = 4, STRETCH_WINDOWS_MIN = 2 * QUARTERS };
 #define DEVIATIONS 3  /* chance rarely moves a count by more than this many times its square root */

@@ -1,9 +1,9 @@
 /* See steady_load.h. */
-#include "analysis/measures/steady_load.h"
+#include "analysis/measures/workers/steady_load.h"
 
 #include <math.h>
 
-#include "analysis/measures/missed_downtime.h"
+#include "analysis/measures/series/missed_downtime.h"
 #include "analysis/measures/thresholds.h"
 #include "sim/scenario/job_settings.h"
 

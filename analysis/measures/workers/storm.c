@@ -5,9 +5,9 @@
  *   2. The queue kept up with as many jobs per second at an earlier time.
  *   3. Workers spend at least a quarter of their busy time on jobs that were started before.
  *   4. None of its dependencies is working off its line, or is too slow even for the first attempts. */
-#include "analysis/measures/attempt_usage.h"
 #include "analysis/measures/measures_parts.h"
-#include "analysis/measures/missed_downtime.h"
+#include "analysis/measures/series/missed_downtime.h"
+#include "analysis/measures/workers/attempt_usage.h"
 
 enum { STRETCH_WINDOWS_MIN = 3, STRETCH_JOBS_MIN = 20 };
 #define LAST USAGE_WINDOWS

@@ -1,7 +1,7 @@
 /* Classifies each finished job as served, unserved or doubtful (unserved_jobs.h). For its producer group, the whole job
  * counts. For each queue, only the job's task in that queue counts, so that one slow branch of a fanout is not blamed
  * on the other queues. */
-#include "analysis/measures/unserved_jobs.h"
+#include "analysis/measures/workers/unserved_jobs.h"
 
 #include "analysis/jobs/totals.h"
 #include "analysis/measures/expect_value.h"
@@ -10,8 +10,8 @@
 #include "analysis/measures/recorder_copy.h"
 #include "models/base/inlining.h"
 #include "models/contract/pipelines.h"
-#include "sim/scenario/formats.h"
 #include "sim/scenario/job_settings.h"
+#include "sim/scenario/spellings/formats.h"
 #include "sim/world/models.h"
 
 /* Healthy workers at 90 % load can make a job wait for tens of job times, but hardly ever for this many. */

@@ -1,5 +1,5 @@
 /* Integrates the number of running workers over time. */
-#include "analysis/measures/workers.h"
+#include "analysis/measures/workers/workers.h"
 
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/outages.h"

@@ -20,15 +20,15 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/measures/recorder.h"
-#include "analysis/report/animation_clients.h"
-#include "analysis/report/animation_flow.h"
+#include "analysis/report/animation/animation_clients.h"
+#include "analysis/report/animation/animation_flow.h"
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "models/contract/observed_clients.h"
 #include "models/oracle/observed_wire.h"
-#include "sim/scenario/keys.h"
-#include "sim/world/shape_zones.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/world/shape/shape_zones.h"
 
 enum { QUEUES_SHOWN = 12, PARTS_SHOWN = 200 };
 enum { OUTAGES_SHOWN = 2000, ANIMATION_BYTES_MAX = 1200000, CHANGE_BYTES = 40 };

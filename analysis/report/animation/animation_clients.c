@@ -1,8 +1,8 @@
 /* Groups the clients of a run into the boxes that the player shows. See animation_clients.h. */
-#include "analysis/report/animation_clients.h"
+#include "analysis/report/animation/animation_clients.h"
 
 #include "models/base/check.h"
-#include "sim/world/shape_zones.h"
+#include "sim/world/shape/shape_zones.h"
 
 enum box_level { BOX_OF_PROCESS, BOX_OF_GROUP, BOX_OF_ROLE };
 static const guint boxes_max[] = {4, 12, G_MAXUINT}; /* by level, for the producers and for the consumers */

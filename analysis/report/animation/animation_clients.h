@@ -5,7 +5,7 @@
 #define CRASHQ_REPORT_ANIMATION_CLIENTS_H
 
 #include "analysis/result/json.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 enum { CLIENT_SLOTS = 2 * NODES_MAX }; /* two connections to each node */
 

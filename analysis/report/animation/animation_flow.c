@@ -1,5 +1,5 @@
 /* Collects the stations of a run's flow, and samples their numbers. See animation_flow.h. */
-#include "analysis/report/animation_flow.h"
+#include "analysis/report/animation/animation_flow.h"
 
 #include "analysis/measures/recorder.h"
 #include "sim/scenario/job_settings.h"

@@ -14,7 +14,7 @@
 
 #include "analysis/result/json.h"
 #include "sim/world/history.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 enum { FLOW_STATIONS_MAX = 200 };
 

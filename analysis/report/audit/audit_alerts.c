@@ -1,5 +1,5 @@
 /* Writes the part of the `crashq audit` report that tells which failures the user's Prometheus alert rules detect. */
-#include "analysis/report/audit_figures.h"
+#include "analysis/report/audit/audit_figures.h"
 
 enum { RULES_SHOWN_MAX = 8 };
 

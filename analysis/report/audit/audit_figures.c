@@ -1,5 +1,5 @@
 /* See audit_figures.h. */
-#include "analysis/report/audit_figures.h"
+#include "analysis/report/audit/audit_figures.h"
 
 #include <math.h>
 

@@ -1,6 +1,6 @@
 /* Reads the results of `crashq audit`, and declares the parts of the report that use them. A row is a group of equal
  * queues (a kind). A figure is its worst value of one harm in one failure, with the audit's judgement of it. The cells
- * of analysis/result/matrix.h are means over seeds instead. Both are shown through the tables of page.h. */
+ * of analysis/result/comparison/matrix.h are means over seeds instead. Both are shown through the tables of page.h. */
 #ifndef CRASHQ_AUDIT_FIGURES_H
 #define CRASHQ_AUDIT_FIGURES_H
 

@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/report/audit_figures.h"
+#include "analysis/report/audit/audit_figures.h"
 
 enum { LINES_SHOWN_MAX = 8, FILE_BYTES_MAX = 20000 };
 #define GROWTH_MIN 1.2

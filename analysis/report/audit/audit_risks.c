@@ -1,7 +1,7 @@
 /* Writes the part of the `crashq audit` report that lists the individual risks. A remedy is a proposed configuration
  * change, and the plan combines such changes. */
 
-#include "analysis/report/audit_figures.h"
+#include "analysis/report/audit/audit_figures.h"
 
 static bool figure_is_risk(const struct subject *subject, struct json_object *cell, const struct audit_harm *harm)
 {

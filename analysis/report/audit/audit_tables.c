@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/report/audit_figures.h"
+#include "analysis/report/audit/audit_figures.h"
 
 /* The rows from `first` on, as one. The caller frees its `queues`. */
 static struct audit_row rows_join(const struct audit_figures *audit, guint first, guint end)

@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/report/audit_figures.h"
+#include "analysis/report/audit/audit_figures.h"
 
 enum { STATEMENTS_MAX = 4, NOTES_SHOWN_MAX = 5 };
 

@@ -1,9 +1,9 @@
 /* See matrix_text.h. A verdict wraps below the numbers of its cell. If the variants do not fit the screen even with
  * narrow bars, the rest follow in a further table. */
-#include "analysis/report/matrix_text.h"
+#include "analysis/report/formats/matrix_text.h"
 
-#include "analysis/result/matrix.h"
-#include "sim/scenario/text_file.h"
+#include "analysis/result/comparison/matrix.h"
+#include "sim/scenario/yaml/text_file.h"
 
 enum { DEFAULT_COLUMNS = 120, NAME_WIDTH_MAX = 32 };
 

@@ -2,12 +2,12 @@
  * rounded for people. A value that the runs cut short has only its bounds, so no spreadsheet takes it for exact. */
 #include <math.h>
 
-#include "analysis/report/period_tables.h"
 #include "analysis/report/scorecard_table.h"
-#include "analysis/result/matrix.h"
+#include "analysis/report/tables/period_tables.h"
+#include "analysis/result/comparison/matrix.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/numbers.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 static void text_write(GString *out, const char *text)
 {

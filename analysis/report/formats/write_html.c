@@ -3,7 +3,7 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/report/page.h"
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 
 struct html {
     GString *out;

@@ -1,6 +1,6 @@
 /* Renders reports (page.h) as JUnit XML for `crashq report`, with a test suite for each result. A result that decided
  * nothing is an error, so CI is not green after a run that was interrupted or tested nothing (vacuous). */
-#include "analysis/report/matrix_text.h"
+#include "analysis/report/formats/matrix_text.h"
 #include "analysis/report/page.h"
 
 static void attribute(GString *out, const char *name, const char *text)

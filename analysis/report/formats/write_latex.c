@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "analysis/report/scorecard_table.h"
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 #include "analysis/text/range_notation.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 /* In characters: a column of a paper, its page, and the gap between two cells. */
 enum { COLUMN_WIDTH = 60, PAGE_WIDTH = 110, CELL_GAP = 3, NUMBERS_WIDTH = 24, ROWS_OF_A_FLOAT = 20 };

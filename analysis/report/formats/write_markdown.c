@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "analysis/report/page.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 enum { ROWS_MAX = 40 };
 

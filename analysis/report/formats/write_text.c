@@ -13,9 +13,9 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "analysis/report/matrix_text.h"
+#include "analysis/report/formats/matrix_text.h"
 #include "analysis/report/page.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 enum { TABLE_WIDTH = 100, VERBOSE_TABLE_WIDTH = 150, WRAPPED_WIDTH_MIN = 24, LABEL_WIDTH = 8, GAP = 2 };
 enum { COLUMNS_TOGETHER = 5, TOGETHER_WIDTH_MIN = 88 }; /* a scorecard of four variants stays one table */

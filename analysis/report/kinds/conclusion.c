@@ -4,13 +4,13 @@
  * It recommends no entry. Settings that lose data look best in each row until the right fault occurs. */
 #include "analysis/report/report.h"
 
-#include "analysis/report/censored_note.h"
-#include "analysis/report/claim_text.h"
-#include "analysis/report/fix_sentence.h"
-#include "analysis/report/majority_note.h"
-#include "analysis/report/overload_words.h"
-#include "analysis/report/reasons.h"
-#include "sim/scenario/path_patterns.h"
+#include "analysis/report/notes/censored_note.h"
+#include "analysis/report/notes/majority_note.h"
+#include "analysis/report/sentences/claim_text.h"
+#include "analysis/report/sentences/fix_sentence.h"
+#include "analysis/report/sentences/overload_words.h"
+#include "analysis/report/sentences/reasons.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 enum { LISTED_MAX = 3, REASONS_MAX = 2 };
 

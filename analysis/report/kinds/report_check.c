@@ -7,8 +7,8 @@
 
 #include <json-c/json.h>
 
-#include "analysis/report/period_tables.h"
 #include "analysis/report/sections.h"
+#include "analysis/report/tables/period_tables.h"
 #include "analysis/text/assertion.h"
 
 static bool trace_is_violation(struct json_object *trace)

@@ -4,7 +4,7 @@
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 enum { COLUMNS_MAX = 5, STORIES_MAX = 3 };
 

@@ -4,11 +4,11 @@
 #include <json-c/json.h>
 #include <math.h>
 
-#include "analysis/report/period_tables.h"
 #include "analysis/report/sections.h"
-#include "sim/scenario/evidence.h"
+#include "analysis/report/tables/period_tables.h"
 #include "sim/scenario/loss_chance.h"
-#include "sim/scenario/path.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/yaml/path.h"
 
 static struct json_object *estimate_at(const struct subject *subject, guint index)
 {

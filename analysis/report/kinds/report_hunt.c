@@ -2,11 +2,11 @@
  * failures with their reduced scenarios. `subject` holds the result and the report. */
 #include <math.h>
 
-#include "analysis/report/fix_sentence.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
+#include "analysis/report/sentences/fix_sentence.h"
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 enum { REDUCED_MAX = 10, NAMED_MAX = 3 };
 

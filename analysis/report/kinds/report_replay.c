@@ -1,9 +1,9 @@
 /* Builds the report of `crashq replay`, which repeats a stored run. It reads the command's JSON output, and says
  * whether the outcome equals the stored one. */
 #include "analysis/report/internal.h"
-#include "analysis/report/reasons.h"
-#include "analysis/report/run_summary.h"
 #include "analysis/report/sections.h"
+#include "analysis/report/sentences/reasons.h"
+#include "analysis/report/sentences/run_summary.h"
 #include "sim/scenario/tables.h"
 
 #define AS_FINDING " (these settings do not guarantee it)"

@@ -1,8 +1,8 @@
 /* Builds the report of `crashq run`, `shrink`, `live` and `serve`: the answer (run_summary.h), and then its details.
  * `subject` holds the parsed result.json and the report. */
-#include "analysis/report/reasons.h"
-#include "analysis/report/run_summary.h"
 #include "analysis/report/sections.h"
+#include "analysis/report/sentences/reasons.h"
+#include "analysis/report/sentences/run_summary.h"
 
 /* The reasons share a line if it fits the screen. The last line has all further ones. */
 static void reasons_add(const struct subject *subject)

@@ -1,10 +1,10 @@
 /* See report_survey.h. */
-#include "analysis/report/report_survey.h"
+#include "analysis/report/kinds/report_survey.h"
 
-#include "analysis/report/fix_sentence.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/report/sentences/fix_sentence.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 enum { HELPFUL_SHOWN = 8, HARMFUL_SHOWN = 2 };
 

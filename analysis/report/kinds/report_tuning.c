@@ -4,14 +4,14 @@
 
 #include <json-c/json.h>
 
-#include "analysis/report/censored_note.h"
-#include "analysis/report/claim_text.h"
-#include "analysis/report/overload_words.h"
+#include "analysis/report/kinds/report_survey.h"
+#include "analysis/report/matrix/report_choice.h"
+#include "analysis/report/notes/censored_note.h"
 #include "analysis/report/report.h"
-#include "analysis/report/report_choice.h"
-#include "analysis/report/report_survey.h"
 #include "analysis/report/scorecard_table.h"
 #include "analysis/report/sections.h"
+#include "analysis/report/sentences/claim_text.h"
+#include "analysis/report/sentences/overload_words.h"
 #include "analysis/text/measure_traits.h"
 
 enum { SHORT_TABLE_ROWS = 16, SHOWN_OF_EACH_OUTCOME = 4 /* in a longer table */ };

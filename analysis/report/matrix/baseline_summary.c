@@ -1,8 +1,8 @@
 /* The summary of `compare --baseline`: the changed settings, and the differences (findings) that decide the verdict.
  * Its JUnit test cases follow that verdict, so a cell that also fails in the baseline does not fail in CI. */
+#include "analysis/report/matrix/report_matrix.h"
 #include "analysis/report/report.h"
-#include "analysis/report/report_matrix.h"
-#include "sim/scenario/fault_sets.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 enum { SHOWN_OF_A_KIND = 3, VALUE_CHARACTERS_MAX = 60 };
 

@@ -4,9 +4,9 @@
 #include <math.h>
 
 #include "analysis/report/internal.h"
-#include "analysis/report/report_matrix.h"
+#include "analysis/report/matrix/report_matrix.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 char *matrix_cell_name(const struct fault_matrix *matrix, guint set, guint variant)
 {

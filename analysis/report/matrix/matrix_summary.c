@@ -3,7 +3,7 @@
  * missed. If a large difference is not significant, a last sentence says that the runs are too few. */
 #include <math.h>
 
-#include "analysis/report/report_matrix.h"
+#include "analysis/report/matrix/report_matrix.h"
 
 static guint failure_count(const struct fault_matrix *matrix)
 {

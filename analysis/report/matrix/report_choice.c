@@ -1,10 +1,10 @@
 /* See report_choice.h. */
-#include "analysis/report/report_choice.h"
+#include "analysis/report/matrix/report_choice.h"
 
+#include "analysis/report/matrix/report_matrix.h"
 #include "analysis/report/report.h"
-#include "analysis/report/report_matrix.h"
-#include "analysis/result/matrix.h"
-#include "sim/scenario/fault_sets.h"
+#include "analysis/result/comparison/matrix.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 static const char *set_words(struct json_object *entry)
 {

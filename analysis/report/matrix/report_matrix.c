@@ -1,13 +1,13 @@
 /* See report_matrix.h. */
-#include "analysis/report/report_matrix.h"
+#include "analysis/report/matrix/report_matrix.h"
 
 #include <json-c/json.h>
 #include <math.h>
 
 #include "analysis/report/internal.h"
-#include "analysis/report/majority_note.h"
-#include "analysis/report/overload_words.h"
-#include "analysis/report/report_choice.h"
+#include "analysis/report/matrix/report_choice.h"
+#include "analysis/report/notes/majority_note.h"
+#include "analysis/report/sentences/overload_words.h"
 
 #define DIFFERS_LEGEND                                                                                                 \
     MATRIX_DIFFERS                                                                                                     \

@@ -1,9 +1,9 @@
-/* The report of a sweep over named fault sets (analysis/result/matrix.h). */
+/* The report of a sweep over named fault sets (analysis/result/comparison/matrix.h). */
 #ifndef CRASHQ_REPORT_REPORT_MATRIX_H
 #define CRASHQ_REPORT_REPORT_MATRIX_H
 
 #include "analysis/report/result_report.h"
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 
 void report_of_matrix(struct subject *subject);
 /* States the choices of --replication and --faults, for any kind of result. */

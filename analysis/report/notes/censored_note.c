@@ -1,6 +1,6 @@
 /* Writes the note of a report that some values are only bounds (censored), because the run ended too early. An entry is
  * one configuration in result.json, and its member `cut` has the reason. */
-#include "analysis/report/censored_note.h"
+#include "analysis/report/notes/censored_note.h"
 
 #include "analysis/text/measure_traits.h"
 

@@ -1,8 +1,8 @@
-/* See design_cost_note.h. A rerun has proven each of these causes (commands/study/explain/design_costs.c). */
-#include "analysis/report/design_cost_note.h"
+/* See design_cost_note.h. A rerun has proven each of these causes (commands/study/explain/causes/design_costs.c). */
+#include "analysis/report/notes/design_cost_note.h"
 
 #include "analysis/report/internal.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/score_rows.h"
 
 static char *seconds_words(struct json_object *cost, const char *name)

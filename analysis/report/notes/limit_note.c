@@ -1,9 +1,9 @@
 /* Turns the field `limits` of a result into notes. A comparison or a sweep names each limit once, with the
  * configuration that limits held back the longest. */
-#include "analysis/report/limit_note.h"
+#include "analysis/report/notes/limit_note.h"
 
 #include "analysis/report/internal.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/score_rows.h"
 
 static const char *measure_noun(const char *path)

@@ -1,8 +1,8 @@
 /* See majority_note.h. */
-#include "analysis/report/majority_note.h"
+#include "analysis/report/notes/majority_note.h"
 
 #include "analysis/report/internal.h"
-#include "analysis/report/reasons.h"
+#include "analysis/report/sentences/reasons.h"
 #include "models/base/limits.h"
 
 bool majority_note_add(struct report *report, struct json_object *entry, const char *name)

@@ -1,9 +1,9 @@
 /* Turns the fields `unused_attempts` and `resends_in_order` of a result into notes. A comparison or a sweep has each
  * note once, for the first configuration with the field. */
-#include "analysis/report/retry_note.h"
+#include "analysis/report/notes/retry_note.h"
 
 #include "analysis/report/internal.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 /* Returns NULL if no configuration has the field. *ret_where is "", or names the configuration. */
 static struct json_object *first_field(const struct subject *subject, const char *name, char **ret_where)

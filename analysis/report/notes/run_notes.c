@@ -2,15 +2,15 @@
  * The note that is most likely to change the user's decision comes first. */
 #include <math.h>
 
-#include "analysis/report/censored_note.h"
-#include "analysis/report/fix_sentence.h"
-#include "analysis/report/majority_note.h"
+#include "analysis/report/notes/censored_note.h"
+#include "analysis/report/notes/majority_note.h"
 #include "analysis/report/report.h"
-#include "analysis/report/run_summary.h"
 #include "analysis/report/sections.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/report/sentences/fix_sentence.h"
+#include "analysis/report/sentences/run_summary.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 #define note_add(subject, ...) report_labelled((subject)->report, BLOCK_ANSWER, "note", __VA_ARGS__)
 

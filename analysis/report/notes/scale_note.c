@@ -1,10 +1,10 @@
-/* Tells the reader that a result covers only a part of the system (sim/scenario/scale.h). */
-#include "analysis/report/scale_note.h"
+/* Tells the reader that a result covers only a part of the system (sim/scenario/variants/scale.h). */
+#include "analysis/report/notes/scale_note.h"
 
 #include <math.h>
 
 #include "analysis/report/scorecard_table.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 static void text_add_once(GPtrArray *texts, char *text)
 {

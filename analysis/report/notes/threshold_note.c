@@ -1,10 +1,10 @@
 /* Names the outage thresholds on which a verdict or a long outage depends. */
-#include "analysis/report/threshold_note.h"
+#include "analysis/report/notes/threshold_note.h"
 
 #include <math.h>
 
 #include "analysis/report/internal.h"
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 
 /* "0.29 s", or "25 ms to 0.29 s" if the entries differ. NULL: the threshold did not decide this outcome. */
 static char *threshold_words(const GPtrArray *entries, enum outcome_kind outcome, const char *key)

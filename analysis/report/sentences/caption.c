@@ -5,7 +5,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/report/claim_text.h"
+#include "analysis/report/sentences/claim_text.h"
 
 /* Empty unless they belong to one comparison or sweep. The caller frees the array. */
 static GPtrArray *plotted_entries(const struct results *results)

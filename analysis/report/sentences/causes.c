@@ -1,11 +1,11 @@
 /* Names the faults that caused a loss, an outage or other harm, for the sentences and tables of a report. A fault is a
  * cause only if a rerun without it, or the run itself, has proved that (`summary.proof` in result.json). */
 #include "analysis/report/report.h"
-#include "analysis/report/run_summary.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/report/sentences/run_summary.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/fault_clause.h"
 #include "analysis/text/loss_kinds.h"
-#include "sim/scenario/setting_names.h"
+#include "sim/scenario/profiles/setting_names.h"
 
 #include <math.h>
 

@@ -2,12 +2,12 @@
  * and `deciding` holds what reruns with other settings proved (commands/lab/run/decisive_settings.c). */
 #include <math.h>
 
-#include "analysis/report/claim_text.h"
-#include "analysis/report/overload_words.h"
-#include "analysis/report/reasons.h"
+#include "analysis/report/sentences/claim_text.h"
+#include "analysis/report/sentences/overload_words.h"
+#include "analysis/report/sentences/reasons.h"
 #include "analysis/text/setting_effects.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { SETTINGS_MAX = 3, VALUE_BYTES_MAX = 40 };
 

@@ -1,10 +1,10 @@
 /* Writes the summary of a comparison or a sweep. Each kind of claim has its own sentence template. */
-#include "analysis/report/claim_text.h"
-#include "analysis/report/reasons.h"
 #include "analysis/report/scorecard_table.h"
-#include "analysis/result/run_groups.h"
+#include "analysis/report/sentences/claim_text.h"
+#include "analysis/report/sentences/reasons.h"
+#include "analysis/result/scorecard/run_groups.h"
 #include "analysis/text/setting_effects.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 #define SIMILAR_RATIO 1.4
 enum { NAMES_MAX = 4, LOSS_NAMES_MAX = 8, SENTENCE_BYTES_MAX = 190, RUNS_FOR_INTERVALS = 6 };

@@ -3,7 +3,7 @@
 #define CRASHQ_CLAIM_TEXT_H
 
 #include "analysis/report/internal.h"
-#include "analysis/result/claims.h"
+#include "analysis/result/comparison/claims.h"
 
 struct compared_entries {
     const GPtrArray *entries; /* struct json_object */

@@ -1,12 +1,12 @@
 /* Says that a storm outlived its trigger, or that a dependency limited the throughput (dependency_words.h). */
-#include "analysis/report/dependency_words.h"
+#include "analysis/report/sentences/dependency_words.h"
 
 #include <math.h>
 
 #include "analysis/report/internal.h"
-#include "analysis/report/reasons.h"
-#include "analysis/report/run_summary.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/report/sentences/reasons.h"
+#include "analysis/report/sentences/run_summary.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/measure_names.h"
 
 static struct json_object *storm_of(struct json_object *entry)

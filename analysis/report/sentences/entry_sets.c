@@ -3,10 +3,10 @@
  * axis changes fastest. */
 #include <math.h>
 
-#include "analysis/report/claim_text.h"
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
-#include "sim/scenario/path_patterns.h"
+#include "analysis/report/sentences/claim_text.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 enum { VALUES_NAMED_MAX = 8, SPAN_MIN = 4 };
 

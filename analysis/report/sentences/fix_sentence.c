@@ -1,9 +1,9 @@
 /* See fix_sentence.h. */
-#include "analysis/report/fix_sentence.h"
+#include "analysis/report/sentences/fix_sentence.h"
 
 #include "analysis/report/internal.h"
 #include "analysis/report/report.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/measure_names.h"
 
 enum { CHANGES_SHOWN = 6, EFFECTS_SHOWN = 2 };

@@ -1,11 +1,11 @@
 /* See overload_words.h. */
-#include "analysis/report/overload_words.h"
+#include "analysis/report/sentences/overload_words.h"
 
 #include <math.h>
 
 #include "analysis/report/internal.h"
-#include "analysis/report/reasons.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/report/sentences/reasons.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/measure_names.h"
 
 #define SATURATED 0.95

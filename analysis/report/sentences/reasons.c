@@ -1,12 +1,12 @@
 /* Writes the clauses with which a report explains a verdict, an outage, a loss or duplicates. It reads the
  * expectations, the broken guarantees (promises) and the member `reasons` of one configuration (entry) in
  * result.json. */
-#include "analysis/report/reasons.h"
+#include "analysis/report/sentences/reasons.h"
 
 #include <math.h>
 
 #include "analysis/report/report.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/loss_gaps.h"
 #include "analysis/text/measure_names.h"
 #include "analysis/text/measure_traits.h"

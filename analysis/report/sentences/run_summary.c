@@ -3,18 +3,18 @@
  * Each kind of harm is a topic. The one that failed an expectation comes first, and otherwise the worst. A second topic
  * follows if there is room. An overload precedes them, unless the first is a loss. All other facts are in the scorecard
  * or in the details. */
-#include "analysis/report/run_summary.h"
+#include "analysis/report/sentences/run_summary.h"
 
 #include <math.h>
 
-#include "analysis/report/dependency_words.h"
-#include "analysis/report/fix_sentence.h"
-#include "analysis/report/overload_words.h"
-#include "analysis/report/reasons.h"
 #include "analysis/report/report.h"
 #include "analysis/report/scorecard_table.h"
-#include "analysis/report/summary_reasons.h"
-#include "analysis/result/job_times.h"
+#include "analysis/report/sentences/dependency_words.h"
+#include "analysis/report/sentences/fix_sentence.h"
+#include "analysis/report/sentences/overload_words.h"
+#include "analysis/report/sentences/reasons.h"
+#include "analysis/report/sentences/summary_reasons.h"
+#include "analysis/result/scorecard/job_times.h"
 #include "analysis/text/measure_traits.h"
 
 #define NO_ROW SCORE_ROWS

@@ -1,6 +1,6 @@
 /* Names varied settings within a sentence, with the words that a plot has on its axes. */
 #include "analysis/figure/figure.h"
-#include "analysis/report/claim_text.h"
+#include "analysis/report/sentences/claim_text.h"
 
 char *setting_name(const struct drawing *drawing, struct json_object *entry, const char *path)
 {

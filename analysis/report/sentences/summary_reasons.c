@@ -1,12 +1,12 @@
 /* See summary_reasons.h. */
-#include "analysis/report/summary_reasons.h"
+#include "analysis/report/sentences/summary_reasons.h"
 
-#include "analysis/report/dependency_words.h"
-#include "analysis/report/overload_words.h"
-#include "analysis/report/reasons.h"
 #include "analysis/report/report.h"
 #include "analysis/report/scorecard_table.h"
-#include "sim/scenario/path_patterns.h"
+#include "analysis/report/sentences/dependency_words.h"
+#include "analysis/report/sentences/overload_words.h"
+#include "analysis/report/sentences/reasons.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 /* Events that bear on a topic. A sentence states only that they occurred. */
 static const struct circumstance {

@@ -4,7 +4,7 @@
 #define CRASHQ_REPORT_SUMMARY_REASONS_H
 
 #include "analysis/report/result_report.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/severity.h"
 
 enum topic_id { /* the worst first */

@@ -1,10 +1,10 @@
 /* Adds a table below the scorecard for each kind of part, such as producer groups, whose results differ materially. */
 #include <math.h>
 
-#include "analysis/report/overload_words.h"
 #include "analysis/report/scorecard_table.h"
-#include "analysis/result/breakdown.h"
+#include "analysis/report/sentences/overload_words.h"
 #include "analysis/result/result.h"
+#include "analysis/result/scorecard/breakdown.h"
 
 #define MATERIAL_FACTOR 2.0
 #define MATERIAL_SECONDS 0.02

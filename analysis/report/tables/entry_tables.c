@@ -2,10 +2,10 @@
  * configurations (entries) get a column each. The many of a sweep get the range of each row, and a line each. */
 #include <math.h>
 
-#include "analysis/report/claim_text.h"
-#include "analysis/report/scale_note.h"
+#include "analysis/report/notes/scale_note.h"
 #include "analysis/report/scorecard_table.h"
-#include "sim/scenario/path_patterns.h"
+#include "analysis/report/sentences/claim_text.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 enum { POINT_COLUMNS_MAX = 4, POINT_LINES_MAX = 16, OVERVIEW_LINES_MAX = 8, POINT_MEASURES_MAX = 2 };
 

@@ -4,7 +4,7 @@
 
 #include <math.h>
 
-#include "analysis/report/reasons.h"
+#include "analysis/report/sentences/reasons.h"
 
 enum outcome_kind expectation_outcome(struct json_object *expectation)
 {

@@ -1,10 +1,10 @@
 /* Builds the report tables for an estimate of long-term availability (the scenario key `horizon`): downtime and losses
  * in the period, and their causes. A single configuration gets a line for each measure, and several get a line each. */
-#include "analysis/report/period_tables.h"
+#include "analysis/report/tables/period_tables.h"
 
 #include <math.h>
 
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 enum { BRIEF_ESTIMATES_MAX = 6 };
 #define DAY_S 86400.0

@@ -1,11 +1,11 @@
 /* Builds the tables of outages, faults and measures in the report of a run. With several seeds, a value is the mean
  * over them. `subject` holds the parsed result.json and the report. */
-#include "analysis/report/run_tables.h"
+#include "analysis/report/tables/run_tables.h"
 
 #include <math.h>
 
 #include "analysis/measures/measures.h"
-#include "analysis/report/censored_note.h"
+#include "analysis/report/notes/censored_note.h"
 #include "analysis/report/report.h"
 #include "analysis/report/sections.h"
 #include "analysis/text/measure_traits.h"

@@ -1,6 +1,6 @@
 /* Turns the ranked differences within each line of a grid into claims. Named values, such as variants, are contrasted
  * with each other. Numeric values form a curve, which is described by its plateau and its slopes. */
-#include "analysis/result/claims.h"
+#include "analysis/result/comparison/claims.h"
 
 #include <math.h>
 

@@ -3,8 +3,8 @@
 #ifndef CRASHQ_CLAIMS_H
 #define CRASHQ_CLAIMS_H
 
-#include "analysis/result/grid.h"
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/comparison/grid.h"
+#include "analysis/result/scorecard/score_ranking.h"
 
 enum claim_kind {
     CLAIM_CONTRAST,  /* `worst` are clearly behind `best`, and `middle` are in neither group */

@@ -1,5 +1,5 @@
 /* Sorts the configurations of a comparison or a sweep, and splits them into lines that differ in one setting. */
-#include "analysis/result/grid.h"
+#include "analysis/result/comparison/grid.h"
 
 #include <math.h>
 

@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 struct grid {
     guint count, axes;

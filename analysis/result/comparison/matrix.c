@@ -1,9 +1,9 @@
 /* See matrix.h. */
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 
 #include <math.h>
 
-#include "sim/scenario/fault_sets.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 const struct matrix_measure_row matrix_rows[MATRIX_MEASURES] = {
     {"lost", "lost", "messages.lost_total", MEASURE_COUNT, 0},

@@ -7,7 +7,7 @@
 #define CRASHQ_RESULT_MATRIX_H
 
 #include "analysis/result/result.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 /* The impacts of a fault, and then the costs. CSV files list them in this order, so later ones are appended. */
 enum matrix_measure {

@@ -2,7 +2,7 @@
  * 120 columns, so a number has no space before its unit. */
 #include <math.h>
 
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 
 const char *const matrix_shade_words[SHADES] = {
     [SHADE_FULL] = "100 % available",

@@ -1,5 +1,5 @@
 /* Words what several compared configurations have in common: the range of a measure, their faults and their setup. */
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 
 #include <math.h>
 

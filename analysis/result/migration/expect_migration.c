@@ -1,6 +1,6 @@
 /* Gives the expectations of an older result (format 3 or lower) their full names, and their values as text.
  * There, a short name such as `lost` meant one measure. Today it covers several, and can have another value. */
-#include "analysis/result/migration.h"
+#include "analysis/result/migration/migration.h"
 
 #include <math.h>
 #include <string.h>
@@ -8,8 +8,8 @@
 #include <json-c/json.h>
 
 #include "analysis/text/numbers.h"
-#include "sim/scenario/formats.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 /* Whether max-outage counted failed windows in this result, variant or point. */
 static bool is_windowed(struct json_object *result, struct json_object *entry, const struct tree_node *scenario)

@@ -1,17 +1,17 @@
 /* Upgrades a parsed result.json in memory, and runs the other steps of migration.h. Results of release 0.5.0 and
  * earlier have no `kind`, and state some facts only in a sentence. The phrases here are those of the old releases, so
  * they do not follow changes of wording. */
-#include "analysis/result/migration.h"
+#include "analysis/result/migration/migration.h"
 
 #include <math.h>
 #include <string.h>
 
 #include <json-c/json.h>
 
-#include "sim/scenario/evidence.h"
-#include "sim/scenario/formats.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/spellings/formats.h"
 #include "sim/scenario/version.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 struct json_object *member_put(struct json_object *parent, const char *key, struct json_object *value)
 {

@@ -1,13 +1,13 @@
 /* Derives the table of loss, availability and latency (the scorecard) in memory for an older result, of format 3 or
  * lower, which stores none. The missing measures follow from the stored ones of each run. Where these do not determine
  * a value, it becomes a range. */
-#include "analysis/result/migration.h"
+#include "analysis/result/migration/migration.h"
 
 #include <math.h>
 
 #include <json-c/json.h>
 
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/result/stored_rows.h"
 #include "analysis/text/severity.h"
 

@@ -1,12 +1,12 @@
 /* Reconstructs the `summary`, the list `broken` and the periods of `outage` for a run of release 0.3.0 or earlier, as
  * far as its files allow. These releases measured an outage as a series of failed windows, and `outage.windowed`
  * records that. */
-#include "analysis/result/migration.h"
+#include "analysis/result/migration/migration.h"
 
 #include <json-c/json.h>
 
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
 
 static void put_over(struct json_object *object, const char *key, const struct over_runs *over)
 {

@@ -1,6 +1,6 @@
 /* Adds the verdicts to a result of release 0.5.0 or earlier, with the fields that a report needs to explain them. A
  * stored PASS that the result's own numbers contradict becomes UNSURE or FAIL. */
-#include "analysis/result/migration.h"
+#include "analysis/result/migration/migration.h"
 
 #include <json-c/json.h>
 

@@ -1,10 +1,10 @@
 /* Describes where the time of jobs went (job_times.h). */
-#include "analysis/result/job_times.h"
+#include "analysis/result/scorecard/job_times.h"
 
 #include <glib.h>
 #include <math.h>
 
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 static const char *const phrases[JOB_STATES] = {
     [JOB_PUBLISHING] = "being published",       [JOB_DELAYED] = "in a delay queue",     [JOB_QUEUED] = "in a queue",

@@ -3,10 +3,10 @@
 #include <math.h>
 
 #include "analysis/result/result.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
-#include "sim/scenario/formats.h"
+#include "sim/scenario/spellings/formats.h"
 
 static double centre(const struct scorecard *card, enum score_id row)
 {

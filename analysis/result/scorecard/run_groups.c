@@ -1,5 +1,5 @@
 /* Splits the results of runs at a gap that takes up much of their range, and reads such groups from result.json. */
-#include "analysis/result/run_groups.h"
+#include "analysis/result/scorecard/run_groups.h"
 
 #include <math.h>
 #include <stdlib.h>

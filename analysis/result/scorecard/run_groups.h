@@ -2,7 +2,7 @@
 #ifndef CRASHQ_RUN_GROUPS_H
 #define CRASHQ_RUN_GROUPS_H
 
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 struct run_group {
     double runs, mean;

@@ -1,6 +1,6 @@
 /* Formats the values in the main table of a report (the scorecard), such as "3.9 ± 0.6 s". The expectations of a
  * configuration supply the targets that no value may be rounded across. */
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 #include <math.h>
 

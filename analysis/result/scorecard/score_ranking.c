@@ -3,7 +3,7 @@
  * small constant is added to both values first: otherwise an outage of 50 ms against none would outweigh any latency.
  *
  * The ranking only decides what is told first. It never chooses a configuration. */
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 
 #include <glib.h>
 #include <math.h>

@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 #define SCORE_LEAST_RATIO 1.1      /* a smaller difference can vanish in two digits, however narrow the intervals are */
 #define SCORE_LOW_AVAILABILITY 0.9 /* a large harm even if each outage is short */

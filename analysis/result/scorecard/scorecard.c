@@ -1,6 +1,6 @@
 /* Computes the scorecard of a configuration from its runs: the main measures of loss, availability and latency, which
  * reports show as a table. It also writes the scorecard into result.json, and reads it from there. */
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 #include <math.h>
 

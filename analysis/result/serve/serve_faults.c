@@ -2,11 +2,11 @@
  * fault alone, so the ordinary loader does the parsing. */
 #include <string.h>
 
-#include "analysis/result/serve_session.h"
+#include "analysis/result/serve/serve_session.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define FAULT_EXAMPLE "such as 'kill: leader of orders, restart: 2s'"
 

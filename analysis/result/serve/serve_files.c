@@ -7,10 +7,10 @@
 
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
-#include "analysis/result/serve_session.h"
+#include "analysis/result/serve/serve_session.h"
 #include "models/base/units.h"
-#include "sim/scenario/text_file.h"
 #include "sim/scenario/version.h"
+#include "sim/scenario/yaml/text_file.h"
 
 const char *const served_endings[GUEST_TOO_LONG + 1] = {
     [GUEST_RUNS] = "",

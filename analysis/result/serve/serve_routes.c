@@ -2,7 +2,7 @@
  * client program changes bindings (models/contract/reroute.h). */
 #include <string.h>
 
-#include "analysis/result/serve_session.h"
+#include "analysis/result/serve/serve_session.h"
 
 /* Actors are nodes, then the members of each group. *ret_first: the first actor of the group. */
 static struct scenario_producer *group_of(const struct scenario *scenario, uint32_t actor, uint32_t *ret_first)

@@ -1,10 +1,10 @@
 /* Extends a scenario for `crashq serve`, in which a real client program uses the simulated broker. It adds the program
  * as one more client (the guest), and the queues that the program declares. */
-#include "analysis/result/serve_session.h"
+#include "analysis/result/serve/serve_session.h"
 
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define NO_QUEUE "(no queue)"     /* the loader needs one */
 #define NO_QUEUE_YET "(none yet)" /* ... also with simulated producers, where results of 5a858b3 keep the other */

@@ -4,7 +4,7 @@
 #ifndef CRASHQ_RESULTS_SERVE_SESSION_H
 #define CRASHQ_RESULTS_SERVE_SESSION_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 #include "sim/world/guest_input.h"
 
 #define SERVED_GUEST "program" /* its name as a client */

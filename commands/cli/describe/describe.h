@@ -4,7 +4,7 @@
 #define CRASHQ_DESCRIBE_H
 
 #include "commands/cli/cli.h"
-#include "sim/scenario/key_names.h"
+#include "sim/scenario/suggestions/key_names.h"
 
 /* Each writes to standard output. */
 void describe_man(void);

@@ -8,7 +8,7 @@
 #include "commands/cli/describe/describe.h"
 #include "sim/scenario/loss_chance.h"
 #include "sim/scenario/measure.h"
-#include "sim/scenario/spellings.h"
+#include "sim/scenario/spellings/spellings.h"
 
 static char *definition_name(enum key_place place)
 {

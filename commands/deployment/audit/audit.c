@@ -5,9 +5,9 @@
 #include <math.h>
 
 #include "commands/deployment/audit/internal.h"
-#include "commands/deployment/audit/plan.h"
+#include "commands/deployment/audit/plan/plan.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 enum { PROBES_USUAL = 25 }; /* for the estimate of the progress */
 

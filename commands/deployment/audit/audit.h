@@ -11,10 +11,10 @@
 #ifndef CRASHQ_DEPLOYMENT_AUDIT_H
 #define CRASHQ_DEPLOYMENT_AUDIT_H
 
-#include "commands/deployment/audit/batch.h"
+#include "commands/deployment/audit/trials/batch.h"
 #include "commands/deployment/import/import.h"
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 struct gate;
 struct notices;

@@ -5,7 +5,7 @@
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "commands/deployment/audit/internal.h"
-#include "commands/deployment/audit/plan.h"
+#include "commands/deployment/audit/plan/plan.h"
 #include "commands/study/experiment/experiment.h"
 #include "sim/scenario/load.h"
 

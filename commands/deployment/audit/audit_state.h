@@ -4,8 +4,8 @@
 #define CRASHQ_AUDIT_AUDIT_STATE_H
 
 #include "commands/deployment/audit/audit.h"
-#include "commands/deployment/audit/findings.h"
-#include "commands/deployment/audit/table.h"
+#include "commands/deployment/audit/risks/findings.h"
+#include "commands/deployment/audit/trials/table.h"
 
 /* A queue in a failure. */
 struct audit_row {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct tree_node *edit_value(const char *format, ...)
 {

@@ -9,12 +9,12 @@
 #include "commands/deployment/audit/audit_state.h"
 #include "commands/deployment/audit/harm.h"
 #include "commands/deployment/audit/remedies.h"
-#include "commands/deployment/audit/table.h"
-#include "commands/deployment/audit/trial.h"
+#include "commands/deployment/audit/trials/table.h"
+#include "commands/deployment/audit/trials/trial.h"
 #include "commands/deployment/import/import.h"
 #include "commands/deployment/monitor/monitor.h"
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* Reads the entries of RabbitMQ's definitions. Each function accepts NULL, and values of another type. */
 

@@ -5,7 +5,7 @@
 
 #include "commands/deployment/audit/audit.h"
 #include "commands/deployment/audit/harm.h"
-#include "sim/scenario/setting_names.h"
+#include "sim/scenario/profiles/setting_names.h"
 
 enum { REMEDIES_MAX = 48 };
 typedef guint64 remedy_set; /* bits: rows of remedies[] */

@@ -7,7 +7,7 @@
 #include "models/base/check.h"
 #include "models/base/limits.h"
 #include "sim/scenario/load_limits.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 static const struct broker_row rows[] = {
     {BROKER_RABBITMQ, "RabbitMQ", definitions_convert},

@@ -13,7 +13,7 @@
 #include "commands/deployment/import/internal.h"
 #include "sim/scenario/load_limits.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct clients {
     struct import *import;

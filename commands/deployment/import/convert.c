@@ -7,8 +7,8 @@
 
 #include "commands/deployment/import/internal.h"
 #include "sim/scenario/source.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct part {
     char *name;

@@ -6,9 +6,9 @@
 
 #include "commands/deployment/import/import.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/paste_repair.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/paste_repair.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { SEARCHED_MAX_BYTES = 1 << 20 };
 

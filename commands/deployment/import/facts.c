@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "models/base/limits.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 /* Whether 3.13.7 is a release of 3.13. */
 static bool version_is_within(const char *version, const char *series)

@@ -6,7 +6,7 @@
 #define CRASHQ_IMPORT_FACTS_H
 
 #include "commands/deployment/import/import_state.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* A file names the version. A text that begins with no number does not count. */
 void import_version_put(struct import *import, const char *text, struct place at);

@@ -5,7 +5,7 @@
 
 #include "commands/deployment/import/document.h"
 #include "commands/deployment/import/internal.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* clang-format off */
 const struct import_format *const import_formats[] = {

@@ -4,8 +4,8 @@
 #define CRASHQ_DEPLOYMENT_IMPORT_H
 
 #include "commands/cli/cli.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* The value under a key; NULL: it is missing or null. `map` can be NULL, or a value of another type. */
 static inline struct tree_node *entry_member(const struct tree_node *map, const char *key)

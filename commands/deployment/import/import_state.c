@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "commands/deployment/import/facts.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 void put_count(struct tree_node *map, const char *key, guint64 number)
 {

@@ -8,7 +8,7 @@
 #include "commands/deployment/import/names.h"
 #include "commands/deployment/import/notes.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define VERSION(major, minor) ((major)*1000u + (minor))
 

@@ -6,7 +6,7 @@
 #include "commands/deployment/import/document.h"
 #include "commands/deployment/import/facts.h"
 #include "commands/deployment/import/import_state.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* ---- skipped.c, known_keys.c: name the settings that are not imported ---- */
 

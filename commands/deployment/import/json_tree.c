@@ -7,7 +7,7 @@
 #include <json-c/json.h>
 #include <string.h>
 
-#include "sim/scenario/paste_repair.h"
+#include "sim/scenario/yaml/paste_repair.h"
 
 enum { DEPTH_MAX = 32, VALUES_MAX = 6000000, OBJECTS_MAX = 1000000 /* json-c needs about 1 KB for each */ };
 

@@ -3,7 +3,7 @@
 #include "commands/deployment/import/import.h"
 
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 /* `ret_refusal`: NULL, or the place for the reason why the content is unfit. */
 static bool file_read(const char *path, struct import_file *ret_file, char **ret_refusal, int *ret_status)

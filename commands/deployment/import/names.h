@@ -3,7 +3,7 @@
 #ifndef CRASHQ_IMPORT_NAMES_H
 #define CRASHQ_IMPORT_NAMES_H
 
-#include "sim/scenario/problem.h"
+#include "sim/scenario/yaml/problem.h"
 
 enum names_kind { NAMES_OF_QUEUES, NAMES_OF_EXCHANGES };
 

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_IMPORT_NOTES_H
 #define CRASHQ_IMPORT_NOTES_H
 
-#include "sim/scenario/problem.h"
+#include "sim/scenario/yaml/problem.h"
 
 struct notes *notes_new(void);
 /* Adds a name to the group with this reason. `kind` is "queue" or the like, and `value` can be NULL. */

@@ -2,7 +2,7 @@
  * format that are imported or irrelevant, so each other key gets a warning (note). A block without any known key is
  * named as a whole, and one note holds all names with the same reason. */
 #include "commands/deployment/import/internal.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct skipped {
     char *path;

@@ -9,8 +9,8 @@
 
 #include "commands/deployment/monitor/metric.h"
 #include "models/base/digest.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { CHAIN_MAX = 8 }; /* rules that read each other's series */
 

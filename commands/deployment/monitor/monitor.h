@@ -11,7 +11,7 @@
 #include "commands/cli/cli.h"
 #include "commands/deployment/monitor/metric.h"
 #include "commands/lab/http/http.h"
-#include "sim/scenario/problem.h"
+#include "sim/scenario/yaml/problem.h"
 #include "sim/world/world.h"
 
 /* ---- promql.c ---- */

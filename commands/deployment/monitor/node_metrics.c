@@ -7,7 +7,7 @@
 #include "models/contract/declaration.h"
 #include "models/contract/observed_host.h"
 #include "models/contract/observed_nodes.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 #include "sim/world/part.h"
 
 #define PROTOCOL "protocol=\"amqp091\""

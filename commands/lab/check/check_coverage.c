@@ -1,19 +1,19 @@
 /* Decides whether a search of `crashq check`, the model checker, has covered the scenario: each of its faults, and each
- * setting that can decide an expectation, such as a TTL (sim/world/coverage_goals.h). Only then can an expectation
- * pass. */
+ * setting that can decide an expectation, such as a TTL (sim/world/shape/coverage_goals.h). Only then can an
+ * expectation pass. */
 #include "analysis/text/measure_names.h"
 #include "commands/lab/check/check.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/changing_load.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/keys/settings.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/pipeline.h"
-#include "sim/scenario/settings.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 #include "sim/scenario/zones.h"
-#include "sim/world/client_setup.h"
-#include "sim/world/shape_risks.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_risks.h"
 
 #define ONE_IN_A_MILLION (UINT64_MAX << (64 - 20)) /* a draw that is exceeded about so often */
 #define FITTED_MESSAGES_MAX 5                      /* with more, the first round of a cluster takes minutes */

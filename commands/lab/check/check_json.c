@@ -4,7 +4,7 @@
 #include "analysis/text/judgement.h"
 #include "commands/lab/check/check.h"
 #include "commands/lab/replay/replay.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 void json_bound(struct json *json, const char *name, uint32_t bound)
 {

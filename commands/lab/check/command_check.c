@@ -11,7 +11,7 @@
 #include "commands/study/folder/folder.h"
 #include "commands/lab/replay/replay.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 struct check_command_options {
     struct request request;

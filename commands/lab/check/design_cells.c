@@ -3,7 +3,7 @@
 #include "analysis/text/judgement.h"
 #include "commands/lab/check/design_table.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* A message can overtake another only while the consumer is busy with a third. */
 const struct harm_row harm_rows[HARM_ROWS] = {

@@ -4,8 +4,8 @@
 #include "analysis/text/data_files.h"
 #include "commands/lab/check/design_table.h"
 #include "commands/study/experiment/experiment.h"
-#include "sim/scenario/fault_sets.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/variants/fault_sets.h"
 #include "sim/scenario/zones.h"
 
 #define SEEDS_MAX 10

@@ -6,7 +6,7 @@
 #include "commands/lab/replay/replay.h"
 #include "commands/study/experiment/experiment.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* NULL: the search has found no counterexample. */
 static const struct check_trace *cell_trace(const struct design_cell *cell)

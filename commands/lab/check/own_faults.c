@@ -5,7 +5,7 @@
 #include "commands/lab/check/check.h"
 #include "commands/lab/replay/replay.h"
 #include "commands/study/trace/trace.h"
-#include "sim/world/action_kinds.h"
+#include "sim/world/actions/action_kinds.h"
 
 /* Each search may have as many states as the check, up to the first limit, and the spare ones. */
 enum { STATES_MAX = 1000000, SPARE_WITHOUT_FAULTS = 20000, SPARE_WITH_FAULTS = 300000 };

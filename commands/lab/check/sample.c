@@ -3,7 +3,7 @@
 #include "analysis/text/assertion.h"
 #include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
-#include "sim/world/client_setup.h"
+#include "sim/world/shape/client_setup.h"
 
 #define SEEDS_MAX 100
 #define FIRST_RUN_FACTOR 25 /* the first run may exceed the event budget by this factor */

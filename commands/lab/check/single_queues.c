@@ -2,8 +2,8 @@
  * most failures need only one of them. A queue that fails alone replaces the scenario in the check. */
 #include "commands/lab/check/check.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* Keeps the entries of a section that are this queue, or its clients. */
 static void section_narrow(struct tree_node *root, const char *section, const char *queue)

@@ -12,9 +12,9 @@
 #include "analysis/launch/launch.h"
 #include "commands/cli/cli.h"
 #include "commands/study/folder/folder.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 struct explore_options {
     GPtrArray *files;

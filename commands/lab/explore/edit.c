@@ -5,14 +5,14 @@
 
 #include <string.h>
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/spellings/spellings.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define FAULT_LASTS "3s"
 #define NAMED_NODES_MAX 64 /* the loader refuses a larger count with its own words */

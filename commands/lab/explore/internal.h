@@ -9,7 +9,7 @@
  *   scenario   the edited text, with its controls and faults (scenario_json.c)
  *   problems   why the text does not load
  *   answer     the verdict, the sentences and the scorecard of a run
- *   picture    its animation (analysis/report/animation.c)
+ *   picture    its animation (analysis/report/animation/animation.c)
  *   failure    why there is no result
  *
  * plots/explore/server.js has the types of these lines, and of the others. */
@@ -21,7 +21,7 @@
 
 #include "analysis/result/json.h"
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* ---- page_request.c: parses a request of the page ---- */
 

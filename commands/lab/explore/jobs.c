@@ -19,7 +19,7 @@
 #include "analysis/text/say.h"
 #include "commands/study/folder/folder.h"
 #include "commands/study/runner/runner.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 enum { JOBS_MAX = 16, CHUNK_BYTES = 1 << 16 };
 

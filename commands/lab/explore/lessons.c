@@ -4,8 +4,8 @@
 #include "commands/lab/explore/internal.h"
 
 #include "analysis/text/data_files.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static const struct lesson {
     const char *name, *title, *click;

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <yaml.h>
 
-#include "sim/scenario/letter_case.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/spellings/letter_case.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct rewriting {
     yaml_document_t document;

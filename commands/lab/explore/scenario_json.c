@@ -8,13 +8,13 @@
 #include "analysis/text/numbers.h"
 #include "models/base/check.h"
 #include "models/base/variate.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/logs.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/setting_names.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/profiles/setting_names.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { CLOSED_LOOP_RATE = 1000 }; /* messages per second */
 enum { ENTRIES_SHOWN = 3, FAULTS_SHOWN = 40, MESSAGES_MAX = 300000, CLIENTS_RUN_MAX = 500, QUEUES_RUN_MAX = 500 };

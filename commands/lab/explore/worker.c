@@ -10,10 +10,10 @@
 #include "analysis/report/report.h"
 #include "analysis/result/result.h"
 #include "commands/study/experiment/experiment.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
 #include "sim/scenario/version.h"
+#include "sim/scenario/yaml/text_file.h"
 
 enum { QUICK_S = 30, SLOW_S = 900 };
 

@@ -7,13 +7,13 @@
 
 #include "analysis/figure/figure.h"
 #include "analysis/report/report.h"
-#include "analysis/result/score_ranking.h"
+#include "analysis/result/scorecard/score_ranking.h"
 #include "analysis/text/measure_traits.h"
 #include "commands/cli/cli.h"
 #include "commands/lab/protocol/protocol.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/value.h"
 
 #define LATENCY_PATHS "latency.** jobs.time_to_success|stage_time.*"
 

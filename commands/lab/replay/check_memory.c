@@ -1,6 +1,6 @@
 /* The default memory limit of the model checker: three quarters of the available memory. */
 #include "commands/lab/replay/replay.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 guint64 check_memory_default(void)
 {

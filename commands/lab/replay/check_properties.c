@@ -3,7 +3,7 @@
  * file. */
 #include "commands/lab/replay/replay.h"
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/measures/expect_value.h"
 #include "analysis/text/measure_traits.h"

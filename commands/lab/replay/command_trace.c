@@ -9,9 +9,9 @@
 #include "commands/lab/replay/replay.h"
 #include "commands/study/trace/trace.h"
 #include "models/base/units.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 #define AROUND_NS (100 * NS_PER_MS)
 #define AROUND_ACTIONS 5

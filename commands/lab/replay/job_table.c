@@ -8,7 +8,7 @@
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 static const char *const fate_names[] = {
     [JOB_OPEN] = "open",         [JOB_SUCCEEDED] = "succeeded", [JOB_LOST] = "lost",

@@ -14,7 +14,7 @@
 #include "commands/cli/cli.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/trace/trace.h"
-#include "sim/scenario/formats.h"
+#include "sim/scenario/spellings/formats.h"
 
 static const char *breached_name(struct property_set breached)
 {

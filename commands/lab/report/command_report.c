@@ -1,7 +1,7 @@
 /* crashq report: turns results into a page, a comment for a pull request, tables for a paper, or tests for CI. */
 
 #include "analysis/figure/figure.h"
-#include "analysis/measures/censored_text.h"
+#include "analysis/measures/censoring/censored_text.h"
 #include "analysis/report/report.h"
 #include "analysis/text/range_notation.h"
 #include "analysis/text/score_rows.h"

@@ -3,7 +3,7 @@
 #include <math.h>
 
 #include "analysis/report/report.h"
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 #include "commands/lab/run/baseline.h"
 
 #define COST_RATIO_LEAST 1.1

@@ -4,9 +4,9 @@
 
 #include "commands/lab/run/baseline.h"
 #include "commands/lab/run/setting_differences.h"
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static const char *const no_settings[] = {"name", "description", "seed", "figures", "check", "generated", NULL};
 

@@ -5,7 +5,7 @@
 #include "analysis/measures/expect_harm.h"
 #include "analysis/text/measure_traits.h"
 #include "commands/lab/run/baseline.h"
-#include "sim/scenario/fault_sets.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 struct accepted { /* the values that meet a condition, with both ends */
     double low, high;

@@ -2,8 +2,8 @@
  * would be missing from the next baseline. crashq cannot tell whether a changed fault is milder, so any change counts.
  * Renaming a set or adding faults to it is allowed. */
 #include "commands/lab/run/baseline.h"
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/yaml/value.h"
 
 static bool texts_mean_same(const char *one, const char *other)
 {

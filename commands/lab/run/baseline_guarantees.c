@@ -5,7 +5,7 @@
 
 #include "commands/lab/run/baseline.h"
 #include "sim/scenario/consumer_type.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 /* The properties to compare. The others only say that the broker implements a policy, so a harmless change of settings
  * can add or remove them. */

@@ -1,10 +1,10 @@
 /* Reads the two versions of a gate (baseline.h), and joins them into one scenario with the same failures for both. */
 #include "commands/lab/run/baseline.h"
 
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/file_variant.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/variants/file_variant.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* ---- one version ---- */
 

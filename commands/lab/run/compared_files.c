@@ -5,10 +5,10 @@
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "commands/lab/run/internal.h"
-#include "sim/scenario/file_variant.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/variants/file_variant.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define NAME_CHARACTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-"
 enum { NAME_BYTES_MAX = 40 }; /* of a variant */

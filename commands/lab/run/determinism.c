@@ -13,7 +13,7 @@
 #include "analysis/report/report.h"
 #include "commands/cli/cli.h"
 #include "commands/study/trace/trace.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 #include "sim/scenario/load.h"
 
 struct streamed_event {

@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "analysis/text/score_rows.h"
-#include "sim/scenario/fault_sets.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 const struct tree_node *unsupported_designs(const struct tree_node *source)
 {

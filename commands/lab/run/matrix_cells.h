@@ -3,7 +3,7 @@
 #ifndef CRASHQ_RUN_MATRIX_CELLS_H
 #define CRASHQ_RUN_MATRIX_CELLS_H
 
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 #include "commands/lab/run/internal.h"
 
 struct cell {

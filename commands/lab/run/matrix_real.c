@@ -3,10 +3,10 @@
 #include "analysis/text/amounts.h"
 #include "commands/lab/run/internal.h"
 #include "commands/study/admission/admission.h"
-#include "sim/scenario/candidates.h"
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/offered_load.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/derived/offered_load.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/variants/candidates.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 /* ---- the profile ---- */
 

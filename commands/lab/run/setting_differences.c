@@ -4,11 +4,11 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static void difference_clear(void *data)
 {

@@ -3,7 +3,7 @@
 #define CRASHQ_RUN_SETTING_DIFFERENCES_H
 
 #include "commands/study/experiment/experiment.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* A mapping of one configuration. Only written values move, because defaults can depend on them. */
 struct config {

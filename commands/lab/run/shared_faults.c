@@ -4,12 +4,12 @@
 
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/measure_names.h"
 #include "commands/lab/run/internal.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* A report counts equal words as occurrences, so a repeating fault that looks like another one gets its period. */
 static void periods_append(GStrv words, const struct tree_node *faults)

@@ -2,9 +2,9 @@
  * measures. An experiment holds all runs of one point. */
 #include "analysis/result/json.h"
 #include "commands/lab/run/internal.h"
-#include "sim/scenario/candidates.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/variants/candidates.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 static const struct expectation_result *first_failure(const struct experiment *experiment)
 {

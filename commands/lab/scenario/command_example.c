@@ -7,10 +7,10 @@
 #include "commands/cli/cli.h"
 #include "commands/lab/scenario/examples.h"
 #include "sim/scenario/broker_names.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/word_search.h"
+#include "sim/scenario/suggestions/word_search.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 #define SUFFIX ".yaml"
 #define FIRST_FOLDER "start-here/"

@@ -6,8 +6,8 @@
 #include "analysis/text/data_files.h"
 #include "commands/cli/describe/describe.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/profile_limits.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/profiles/profile_limits.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define TEMPLATE "scenarios/template.yml"
 #define SCHEMA "scenario.schema.json"

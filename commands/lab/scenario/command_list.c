@@ -7,12 +7,12 @@
 #include "commands/lab/scenario/examples.h"
 #include "commands/lab/scenario/key_type.h"
 #include "models/base/marks.h"
-#include "sim/scenario/distribution.h"
-#include "sim/scenario/key_search.h"
 #include "sim/scenario/measure.h"
-#include "sim/scenario/profile_limits.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/profiles/profile_limits.h"
+#include "sim/scenario/suggestions/key_search.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
+#include "sim/scenario/yaml/distribution.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { HITS_SHOWN = 6, EXAMPLES_SHOWN = 3 };
 

@@ -8,8 +8,8 @@
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/horizon/horizon.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/problem.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/problem.h"
+#include "sim/scenario/yaml/text_file.h"
 
 struct validate_options {
     struct input_options input;

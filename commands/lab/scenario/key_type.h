@@ -2,7 +2,7 @@
 #ifndef CRASHQ_KEY_TYPE_H
 #define CRASHQ_KEY_TYPE_H
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* Returns the alternatives, with literal words in quotes: "integer from 1 to 255, or 'unlimited'". The caller frees
  * the text. */

@@ -16,7 +16,7 @@
 #include "models/base/digest.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct hunt_options {
     struct request request;

@@ -11,7 +11,7 @@
 #include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct shrink_options {
     struct request request;

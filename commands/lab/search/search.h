@@ -5,10 +5,10 @@
 
 #include <glib.h>
 
-#include "commands/lab/search/hunt.h"
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/hunt/hunt.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "commands/study/experiment/experiment.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* ---- explicit_faults.c ---- */
 

@@ -5,9 +5,9 @@
 
 #include "analysis/result/json.h"
 #include "commands/lab/tune/tune.h"
-#include "sim/scenario/candidates.h"
-#include "sim/scenario/evidence.h"
-#include "sim/scenario/fault_sets.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/variants/candidates.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 enum { BOUND_SEEDS_MIN = 3 }; /* with fewer seeds, equal values too often give a zero-width interval */
 

@@ -9,11 +9,11 @@
 #include "commands/lab/tune/tune.h"
 #include "commands/study/folder/folder.h"
 #include "commands/study/horizon/horizon.h"
-#include "sim/scenario/candidates.h"
-#include "sim/scenario/fault_sets.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/candidates.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/variants/scale.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 #define RUNS_USUAL 30u
 #define RUNS_OF_TABLE 10u /* as in `compare` */

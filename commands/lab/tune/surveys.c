@@ -2,12 +2,12 @@
 #include "commands/lab/tune/surveys.h"
 
 #include "analysis/report/report.h"
+#include "analysis/result/comparison/matrix.h"
 #include "analysis/result/json.h"
-#include "analysis/result/matrix.h"
 #include "analysis/text/measure_traits.h"
 #include "commands/lab/tune/choice.h"
-#include "sim/scenario/fault_sets.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 /* The row that the table of failures shows, in the cell where it is worst. */
 static struct survey_goal overview_goal(const GPtrArray *cells, enum matrix_measure id)

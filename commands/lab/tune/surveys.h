@@ -1,4 +1,4 @@
-/* `crashq tune` without --vary: chooses what the survey of settings (explain/survey.h) aims at, and adds the cause of
+/* `crashq tune` without --vary: chooses the aim of the survey (explain/fixes/survey.h), and adds the cause of
  * today's value. With neither a goal nor expectations, there is a survey each for availability, loss and latency. With
  * --faults, a survey uses the failure that is worst for its aim. */
 #ifndef CRASHQ_TUNE_SURVEYS_H

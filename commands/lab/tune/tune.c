@@ -5,10 +5,10 @@
 
 #include <math.h>
 
-#include "analysis/result/scorecard.h"
-#include "sim/scenario/evidence.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/setting_names.h"
+#include "analysis/result/scorecard/scorecard.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/profiles/setting_names.h"
+#include "sim/scenario/yaml/path.h"
 
 /* ---- runs ---- */
 

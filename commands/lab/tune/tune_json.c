@@ -6,10 +6,10 @@
 #include "analysis/report/report.h"
 #include "analysis/result/json.h"
 #include "commands/lab/tune/tune.h"
-#include "sim/scenario/evidence.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/setting_names.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/profiles/setting_names.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static const char *const standing_names[] = {"winner", "finalist", "dropped", "refuted", "failed", "untested"};
 

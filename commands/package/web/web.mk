@@ -2,7 +2,7 @@
 WEB       := build/web
 WEB_BUILD := build/wasm/$(notdir $(WEB_LIBRARIES))
 
-WEB_FOUND    := $(wildcard $(addsuffix /*.c,$(filter-out real/% commands/deployment/% sim/check commands/lab/http,$(SOURCE_DIRS))) sim/check/*_web.c)
+WEB_FOUND    := $(wildcard $(addsuffix /*.c,$(filter-out real/% commands/deployment/% sim/check% commands/lab/http,$(SOURCE_DIRS))) sim/check/*_web.c)
 WEB_REPLACED := $(patsubst %_web.c,%.c,$(filter %_web.c,$(WEB_FOUND))) commands/cli/main.c commands/lab/explore/web_server.c
 WEB_OBJ      := $(patsubst %.c,$(WEB_BUILD)/%.o,$(filter-out $(WEB_REPLACED),$(WEB_FOUND)))
 WEB_DATA     := $(wildcard scenarios/lessons/*.yaml scenarios/questions/*.yaml plots/*.gp plots/report/*)
@@ -15,7 +15,7 @@ WEB_CC = $(CCACHE) $(WEB_CLANG) -I. -isystem $(WEB_LIBRARIES)/include -isystem $
 WEB_OPT := -Oz
 $(filter $(HOT:%=$(WEB_BUILD)/%/%),$(WEB_OBJ)): WEB_OPT := -O2
 # This makes memset() faster for large ranges.
-$(WEB_BUILD)/models/base/host_pages_web.o: WEB_OPT += -mbulk-memory
+$(WEB_BUILD)/models/base/host/host_pages_web.o: WEB_OPT += -mbulk-memory
 
 .PHONY: web web-files
 # Calling clang directly saves emcc's startup time for each file.

@@ -3,7 +3,7 @@
 
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 static void line_add(GPtrArray *lines, const char *label, const char *text)
 {

@@ -4,11 +4,11 @@
 #include "analysis/result/json.h"
 #include "analysis/text/real_support.h"
 #include "sim/scenario/broker_names.h"
-#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/scale.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/variants/scale.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* A sweep runs its points, and not itself. */
 static uint32_t parts_count(const struct scenario *scenario)

@@ -3,11 +3,11 @@
 
 #include <math.h>
 
+#include "analysis/result/comparison/matrix.h"
 #include "analysis/result/json.h"
-#include "analysis/result/matrix.h"
 #include "analysis/text/measure_traits.h"
-#include "sim/scenario/candidates.h"
-#include "sim/scenario/fault_sets.h"
+#include "sim/scenario/variants/candidates.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 static void candidate_clear(void *candidate)
 {

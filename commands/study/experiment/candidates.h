@@ -1,5 +1,5 @@
 /* Judges each candidate of --faults with --vary over all failures, for `compare` and `tune`.
- * sim/scenario/candidates.h makes them. A cell is the experiment of one candidate under one fault set. */
+ * sim/scenario/variants/candidates.h makes them. A cell is the experiment of one candidate under one fault set. */
 #ifndef CRASHQ_STUDY_CANDIDATES_H
 #define CRASHQ_STUDY_CANDIDATES_H
 

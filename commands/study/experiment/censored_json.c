@@ -2,7 +2,7 @@
  * ended during an outage, and how to measure them fully. */
 #include <string.h>
 
-#include "analysis/measures/censored_text.h"
+#include "analysis/measures/censoring/censored_text.h"
 #include "analysis/result/json.h"
 #include "commands/study/experiment/experiment.h"
 

@@ -6,7 +6,7 @@
 
 #include <math.h>
 
-#include "analysis/measures/job_measures.h"
+#include "analysis/measures/workers/job_measures.h"
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"
 #include "models/base/units.h"

@@ -2,8 +2,8 @@
 #include "commands/study/experiment/generated_json.h"
 
 #include "analysis/result/json.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
 
 static void texts_json(struct json *json, const char *key, const struct tree_node *texts)
 {

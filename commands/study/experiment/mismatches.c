@@ -1,15 +1,15 @@
 /* Recognises the runs in which the simulator is known to differ from a real broker. Each case was measured, or is a
  * documented limit of the broker, and its condition is as narrow as its cause. So reports show these warnings by
- * default, unlike the doubts of sim/scenario/evidence.h, which right predictions get as often as wrong ones. */
+ * default, unlike the doubts of sim/scenario/profiles/evidence.h, which right and wrong predictions get alike. */
 #include "commands/study/experiment/mismatches.h"
 
 #include "models/base/bits.h"
 #include "models/base/units.h"
-#include "sim/scenario/evidence.h"
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/logs.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/situations.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/profiles/situations.h"
 #include "sim/scenario/zones.h"
 
 #define QUEUES_NAMED_MAX 3

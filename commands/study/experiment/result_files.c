@@ -2,8 +2,8 @@
  * (the input of `crashq replay`). */
 #include <math.h>
 
-#include "analysis/measures/latency_bins.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/messages/latency_bins.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/result/result.h"
 #include "analysis/text/csv.h"
 #include "analysis/text/digits.h"
@@ -12,7 +12,7 @@
 #include "models/base/check.h"
 #include "models/base/digest.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 
 char *result_repro(const struct experiment *experiment, const struct run_result *result)
 {

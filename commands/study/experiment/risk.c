@@ -8,7 +8,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/result/json.h"
 
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };

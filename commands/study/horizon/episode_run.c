@@ -16,7 +16,7 @@
 #include <math.h>
 
 #include "analysis/measures/outages.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "commands/study/horizon/late_jobs.h"
 #include "commands/study/horizon/loss_exposure.h"
 #include "sim/scenario/logs.h"

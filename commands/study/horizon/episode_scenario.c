@@ -8,8 +8,8 @@
 #include <math.h>
 
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/value.h"
 
 #define START_S 1       /* for the clients to connect */
 #define BUSY_STRETCH 8  /* the backlog of busy consumers comes slowly, or only now and then */

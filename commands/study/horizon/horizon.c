@@ -12,7 +12,7 @@
 #include "analysis/text/numbers.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loss_chance.h"
-#include "sim/scenario/path.h"
+#include "sim/scenario/yaml/path.h"
 
 struct estimating {
     const struct horizon_study *study;

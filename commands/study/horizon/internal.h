@@ -3,11 +3,11 @@
 #ifndef CRASHQ_HORIZON_INTERNAL_H
 #define CRASHQ_HORIZON_INTERNAL_H
 
-#include "analysis/measures/missed_downtime.h"
+#include "analysis/measures/series/missed_downtime.h"
 #include "analysis/statistics/episodes.h"
 #include "commands/study/horizon/horizon.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* ---- inputs.c ---- */
 

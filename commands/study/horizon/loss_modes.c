@@ -6,7 +6,7 @@
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/zones.h"
-#include "sim/world/shape_risks.h"
+#include "sim/world/shape/shape_risks.h"
 
 #define FAILOVER_MAX_NS (3600 * NS_PER_S) /* a longer retention cannot run out during a failover */
 

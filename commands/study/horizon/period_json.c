@@ -5,9 +5,9 @@
 #include <math.h>
 
 #include "analysis/result/json.h"
-#include "sim/scenario/evidence.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static const struct {
     const char *key, *text;

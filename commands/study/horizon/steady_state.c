@@ -10,7 +10,7 @@
 
 #include <math.h>
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 
 enum { PILOT_ROWS = 1000, PILOT_SETTLES = 20, PILOT_MESSAGES = 1000 };
 enum { SHORT_PILOT_SETTLES = 2, SHORT_PILOT_MESSAGES = 50000 };

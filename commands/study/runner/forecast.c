@@ -7,7 +7,7 @@
 #include "models/base/rate_curve.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/pipeline.h"
-#include "sim/scenario/situations.h"
+#include "sim/scenario/profiles/situations.h"
 
 #define START_UP_S 1
 #define PACE_KNOWN_S 2 /* after the first sample */

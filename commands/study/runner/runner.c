@@ -10,8 +10,8 @@
 #include "analysis/text/amounts.h"
 #include "commands/study/folder/folder.h"
 #include "models/base/host.h"
-#include "models/base/host_system.h"
-#include "models/base/host_thread.h"
+#include "models/base/host/host_system.h"
+#include "models/base/host/host_thread.h"
 
 #define WATCH_EVERY_US 50000 /* how often progress is shown and interrupts are noticed */
 

@@ -1,5 +1,5 @@
 /* Estimates of measures over the runs of an experiment, with their 95 % intervals. */
-#include "analysis/result/breakdown.h"
+#include "analysis/result/scorecard/breakdown.h"
 #include "commands/study/runs/runs.h"
 #include "commands/study/runs/scale_json.h"
 
@@ -9,8 +9,8 @@
 #include "analysis/jobs/totals.h"
 #include "analysis/measures/comparison.h"
 #include "analysis/result/json.h"
-#include "analysis/result/scorecard.h"
-#include "sim/scenario/path_patterns.h"
+#include "analysis/result/scorecard/scorecard.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 static const char *const usual_paths[] = {"messages.lost",
                                           "messages.missing",

@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/censored_text.h"
+#include "analysis/measures/censoring/censored_text.h"
 #include "analysis/measures/expect_harm.h"
 #include "analysis/text/assertion.h"
 #include "commands/study/runs/unlinked_nodes.h"

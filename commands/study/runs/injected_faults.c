@@ -5,10 +5,10 @@
 
 #include <string.h>
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static bool fault_is_further_part(const struct scenario *scenario, guint fault)
 {

@@ -6,8 +6,8 @@
 
 #include <unistd.h>
 
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { RECENT_MAX = 16 };
 

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "analysis/measures/latency_bins.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/messages/latency_bins.h"
+#include "analysis/measures/series/timeline.h"
 
 #define WORD_BYTES sizeof(guint64)
 #define HEAD_PROPERTIES 32

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_STUDY_RUNS_H
 #define CRASHQ_STUDY_RUNS_H
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/measures/measures.h"
 #include "analysis/result/result.h"
 #include "analysis/statistics/statistics.h"

@@ -2,7 +2,7 @@
 #include "commands/study/runs/scale_json.h"
 
 #include "analysis/result/json.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 
 /* The backlog is measured per queue. */
 static bool row_multiplies(const struct scenario *scenario, enum score_id row)

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_STUDY_SCALE_JSON_H
 #define CRASHQ_STUDY_SCALE_JSON_H
 
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "sim/scenario/scenario.h"
 
 /* Nothing without a scale. */

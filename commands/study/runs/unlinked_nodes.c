@@ -6,8 +6,8 @@
 
 #include "models/base/bits.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/value.h"
 #include "sim/scenario/zones.h"
 
 static bool names_nodes(const struct scenario_selector *selector)

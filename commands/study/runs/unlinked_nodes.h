@@ -3,7 +3,7 @@
 #ifndef CRASHQ_UNLINKED_NODES_H
 #define CRASHQ_UNLINKED_NODES_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* Whether the fault names links between nodes, although the nodes have none. */
 bool fault_needs_node_links(const struct world_shape *shape, const struct scenario_fault *fault);

@@ -12,7 +12,7 @@
 
 #include "commands/study/folder/folder.h"
 #include "commands/study/shards/slurm_tools.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 #define ATTEMPTS_MAX 3u
 #define TICK_US (50 * G_TIME_SPAN_MILLISECOND)

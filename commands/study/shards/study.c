@@ -14,7 +14,7 @@
 #include "analysis/report/report.h"
 #include "commands/study/folder/folder.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 gboolean study_options_valid(const struct request *request, const char *conflict)
 {

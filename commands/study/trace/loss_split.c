@@ -1,7 +1,7 @@
 /* See loss_split.h. */
 #include "commands/study/trace/loss_split.h"
 
-#include "analysis/measures/forgotten.h"
+#include "analysis/measures/messages/forgotten.h"
 #include "commands/cli/cli.h"
 #include "commands/study/runs/runs.h"
 

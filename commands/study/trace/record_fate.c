@@ -2,7 +2,7 @@
  * group passed it without processing it, or the log erased it after it was processed. */
 #include "commands/study/trace/record_fate.h"
 
-#include "analysis/measures/erased_records.h"
+#include "analysis/measures/messages/erased_records.h"
 #include "analysis/story/story.h"
 #include "models/contract/observed_topics.h"
 

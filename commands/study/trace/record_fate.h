@@ -3,7 +3,7 @@
 #ifndef CRASHQ_TRACE_RECORD_FATE_H
 #define CRASHQ_TRACE_RECORD_FATE_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 struct fate;
 

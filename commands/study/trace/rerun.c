@@ -7,7 +7,7 @@
 #include "models/base/check.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* Only the program can repeat its run with a real broker. No file has its command line, which can hold a password. */
 static int finding_refuse(const char *directory)

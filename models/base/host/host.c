@@ -11,10 +11,10 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
-#include "models/base/host_guard.h"
+#include "models/base/host/host_guard.h"
 #include "models/base/host_reuse.h"
-#include "models/base/host_pages.h"
-#include "models/base/host_thread.h"
+#include "models/base/host/host_pages.h"
+#include "models/base/host/host_thread.h"
 
 struct trap {
     jmp_buf jump;

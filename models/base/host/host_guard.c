@@ -2,12 +2,12 @@
  * host_try() runs the simulation and catches such failures, like a try block. The handlers leave through
  * check_failed(). That is safe because the code inside of host_try() holds no lock, and its world is discarded
  * afterwards. */
-#include "models/base/host_guard.h"
+#include "models/base/host/host_guard.h"
 
 #include <signal.h>
 
 #include "models/base/check.h"
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 /* longjmp() does not restore the mask of signals. */
 static void signal_unblock(int number)

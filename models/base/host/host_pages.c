@@ -5,7 +5,7 @@
  * provides that for free. But `ulimit -v` and strict overcommit count every mapped address, even with PROT_NONE. Then
  * a large range is only a note in a zone of addresses far from all mappings, and the handler of SIGSEGV maps each piece
  * when it is first used. Blocks keep their sizes and their layout, so no result depends on the limit. */
-#include "models/base/host_pages.h"
+#include "models/base/host/host_pages.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -17,9 +17,9 @@
 
 #include "models/base/check.h"
 #include "models/base/host.h"
-#include "models/base/host_guard.h"
+#include "models/base/host/host_guard.h"
+#include "models/base/host/host_system.h"
 #include "models/base/host_reuse.h"
-#include "models/base/host_system.h"
 
 #define DENSE_LEAST_BYTES (UINT64_C(1) << 21) /* the size of a large page; smaller ranges gain nothing */
 

@@ -1,6 +1,6 @@
 /* Replaces host_pages.c in the browser, which has no virtual memory mappings. block_size_cap.h keeps the ranges
  * small. */
-#include "models/base/host_pages.h"
+#include "models/base/host/host_pages.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* Implements host_system.h for Linux (glibc and musl), for macOS, for the browser, and with plain POSIX calls. */
-#include "models/base/host_system.h"
+#include "models/base/host/host_system.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -5,8 +5,8 @@
  * NOT_ALLOWED), closes the connection. So does an unknown delivery tag, which was never delivered or is settled already
  * (406 PRECONDITION_FAILED, 1.8.3.13). As in RabbitMQ, the tag of a multiple acknowledgement must be outstanding; 0
  * covers all. models/contract/requests.h describes the channels whose errors leave their connection open. */
+#include "models/broker/kafka/topics.h"
 #include "models/broker/policy_state.h"
-#include "models/broker/topics.h"
 #include "models/contract/retries.h"
 
 static struct delivery *delivery_at(const struct node *node, uint32_t at)

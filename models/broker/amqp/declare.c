@@ -1,10 +1,10 @@
 /* Creates and deletes queues, exchanges and bindings while a simulated node runs, as AMQP's queue.declare and
  * queue.bind do. The topology is the node's table of exchanges and bindings, by which it routes publishes. */
-#include "models/broker/declare.h"
+#include "models/broker/amqp/declare.h"
 
 #include <string.h>
 
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 #include "models/broker/session.h"
 
 struct topology {

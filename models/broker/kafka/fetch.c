@@ -7,7 +7,7 @@
  * A follower answers fetches, too, unless they name an old term (Partition.scala: checkCurrentLeaderEpoch). So a member
  * without FETCH_DETECTS stays at a former leader, and gets nothing until this node has the records of the new one. Here
  * the node then sends it to the leader. */
-#include "models/broker/topics.h"
+#include "models/broker/kafka/topics.h"
 
 static struct reader *reader_find(const struct node *node, uint16_t queue, uint16_t slot)
 {

@@ -8,7 +8,7 @@
  * Kafka 4 also holds the answer to a heartbeat until all earlier notes are safe (GroupCoordinatorService.java:
  * heartbeat; CoordinatorRuntime.java; at commit 1eb76443). So while a dead follower holds up a commit, no heartbeat
  * succeeds. Only a member that ends its own session notices this, so only it asks for `in_order`. */
-#include "models/broker/topics.h"
+#include "models/broker/kafka/topics.h"
 
 #define ANSWER_TIMEOUT_MS 5000  /* offsets.commit.timeout.ms */
 #define OF_HEARTBEAT UINT64_MAX /* the partition of a REPLY_STORED whose `offset` is an enum group_answer */

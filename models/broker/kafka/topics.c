@@ -1,6 +1,6 @@
 /* Starts and stops the leader of a Kafka partition or consumer group, and runs its chores. A chore is background work,
  * such as the removal of records after their retention time. All leaders on a node share one timer. */
-#include "models/broker/topics.h"
+#include "models/broker/kafka/topics.h"
 
 #define USE_SHIFT 16
 #define MAP_UNITS 2                /* for each key */

@@ -5,7 +5,7 @@
  * At most once, nothing waits for the pending confirm, so a crash or a rejection loses the message. At least once, the
  * pending confirm names the place of the dead message, and its answer becomes a request to the same leader. After a
  * change of the leader that request is void, and the next one publishes the message again. */
-#include "models/broker/declare.h"
+#include "models/broker/amqp/declare.h"
 #include "models/broker/policy_state.h"
 
 #define GENERATION_SHIFT 32

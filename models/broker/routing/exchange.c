@@ -10,7 +10,7 @@
 #include <stddef.h>
 
 #include "models/base/bitset.h"
-#include "models/broker/exchange_block.h"
+#include "models/broker/routing/exchange_block.h"
 
 struct routing {
     struct arena *block;

@@ -4,7 +4,7 @@
 #ifndef CRASHQ_BROKER_EXCHANGE_BLOCK_H
 #define CRASHQ_BROKER_EXCHANGE_BLOCK_H
 
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 
 #define TARGET_EXCHANGE EXCHANGES_MAX /* a target is a queue, or this bit and an exchange */
 

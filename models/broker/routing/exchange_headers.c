@@ -1,6 +1,6 @@
 /* Tests whether a message matches a binding of a headers exchange (AMQP 0-9-1, 3.1.3.4), for the routing in exchange.c.
  * Bindings are stored in a trie (exchange_block.h), and the headers of a binding are the end of its path there. */
-#include "models/broker/exchange_block.h"
+#include "models/broker/routing/exchange_block.h"
 
 static bool message_has(struct words headers, uint32_t name, uint32_t value)
 {

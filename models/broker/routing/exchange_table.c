@@ -3,7 +3,7 @@
  * the keys too, because two bindings with different keys are removed one by one. */
 #include <stddef.h>
 
-#include "models/broker/exchange_block.h"
+#include "models/broker/routing/exchange_block.h"
 
 enum {
     TRIE_UNITS = sizeof(struct trie_node) / UNIT_BYTES,

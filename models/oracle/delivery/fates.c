@@ -3,10 +3,10 @@
  *
  * A duplicate and a refusal are certain at once. A loss is not, because a delivery, a publish or a dead letter may be
  * on its way. So losses are announced in quiet states, which stand for the end of a run. */
-#include "models/oracle/fates.h"
+#include "models/oracle/delivery/fates.h"
 
-#include "models/oracle/lineage.h"
-#include "models/oracle/topics.h"
+#include "models/oracle/delivery/lineage.h"
+#include "models/oracle/kafka/topics.h"
 
 enum open_flag {
     UNPROCESSED = 1,

@@ -1,5 +1,5 @@
 /* Follows ids through a pipeline (lineage.h). A check has few messages, so ids are cut to 32 bits and never removed. */
-#include "models/oracle/lineage.h"
+#include "models/oracle/delivery/lineage.h"
 
 #include "models/contract/observed_clients.h"
 #include "models/contract/pipelines.h"

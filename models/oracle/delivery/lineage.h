@@ -3,7 +3,7 @@
 #ifndef CRASHQ_ORACLE_LINEAGE_H
 #define CRASHQ_ORACLE_LINEAGE_H
 
-#include "models/oracle/fates.h"
+#include "models/oracle/delivery/fates.h"
 
 /* The keys of fates.open from here on belong to this module. */
 #define LINEAGE_KEYS (UINT64_C(1) << 60)

@@ -1,7 +1,7 @@
 /* Checks the property `recovery` for the restart of a Kafka broker. A restarted broker learns its leaders from the
  * controllers, so it follows none before a majority of them has run. The oracle knows only crashes and restarts. It
  * does not demand that these controllers run at the same time, because a broker notices the crash of one only later. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 static void boot_begins(const struct judgement *judgement)
 {

@@ -7,7 +7,7 @@
  *   delivered               no member skips a record or commits an unprocessed one, and no partition stays unread
  *   prefetch                a poll returns at most poll-records
  *   consumer-timeout        a member is removed, or gives up, after its session or poll timeout, and not before */
-#include "models/oracle/topics.h"
+#include "models/oracle/kafka/topics.h"
 #include "models/oracle/unread_records.h"
 
 /* A member and the partition that it reports about. */

@@ -1,7 +1,7 @@
 /* Checks the property `hand-over`: while a majority of Kafka's controllers works, two changes of leadership must not
  * wait for a time-out. A stopped broker hands its partitions over, even if it was paused. A controller that was active
  * at its crash resigns at its boot. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 static void cluster_judge(struct judgement *judgement, bool holds, const struct mismatch *mismatch)
 {

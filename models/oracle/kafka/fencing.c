@@ -6,7 +6,7 @@
  * has lost, so only elections are judged.
  *
  * Not never: a broker that no controller reaches leaves the in-sync sets, and loses its leaderships. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 void fences_fault(const struct judgement *judgement)
 {

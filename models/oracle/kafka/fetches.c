@@ -5,7 +5,7 @@
  * one waits for their acknowledgement. Otherwise a paused follower would have more messages than in Kafka.
  *
  * A leader also answers without messages. So a link between them is never idle, and any longer cut costs a packet. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 #define IDLE_NS_MAX (500 * NS_PER_MS) /* replica.fetch.wait.max.ms */
 

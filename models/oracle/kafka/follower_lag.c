@@ -4,7 +4,7 @@
  *
  * The check keeps one unacknowledged operation of each follower. The oldest one was made between `caught_ns` and
  * `owed_ns`, and each judgement takes the time that favours the leader. All times are those of the leader's clock. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 static void follower_owes(const struct judgement *judgement, struct follower_view *follower)
 {

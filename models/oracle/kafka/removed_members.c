@@ -2,7 +2,7 @@
  * later coordinator still knows the member, each rebalance waits for a whole session of a process that has left. That
  * shows when the member is removed a second time. */
 #include "models/oracle/audit.h"
-#include "models/oracle/topics.h"
+#include "models/oracle/kafka/topics.h"
 
 /* A deposed coordinator has members and generations of its own. */
 static bool coordinator_is_deposed(const struct oracle *oracle, const struct observation *seen)

@@ -1,7 +1,7 @@
 /* Checks the property `one-answer`, for a producer that repeats publishes after retriable errors. Such an error is no
  * answer before the last attempt. The producer gives a message up after its deadline or its last attempt, and not
  * before. Afterwards, it sends the message no more. Kafka's Java client adds nothing to a batch that it repeats. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 static void retry_judge(struct judgement *judgement, bool holds, const struct mismatch *mismatch)
 {

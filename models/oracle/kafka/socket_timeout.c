@@ -1,6 +1,6 @@
 /* Checks the property `socket-timeout`, for a Kafka producer with `acks: 0`. If its socket to the leader stays full,
  * the producer must disconnect one request time-out after its last publish, neither earlier nor later. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 void sockets_observed(struct judgement *judgement)
 {

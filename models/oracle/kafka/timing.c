@@ -1,6 +1,6 @@
 /* Passes each reported event to the checks of Kafka's time-outs, for example "a follower leaves the in-sync set only
  * after the lag time-out". It also tracks the in-sync set of each partition for them. timing.h lists the checks. */
-#include "models/oracle/timing.h"
+#include "models/oracle/kafka/timing.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  *   durability  a record that a group has skipped is lost, too
  *   ttl         no record leaves before its retention time, and none stays much longer than its segment requires
  *   max-length  the same for the retention size */
-#include "models/oracle/topics.h"
+#include "models/oracle/kafka/topics.h"
 
 void topic_judge(struct judgement *judgement, uint32_t queue, uint32_t actor, enum property property, bool holds,
                  const struct mismatch *mismatch)

@@ -8,7 +8,7 @@
  *
  * The first record of term 2 that the member polls must be x. It can notice the truncation only because the term is
  * new, so a partition without replication must not repeat a term either. */
-#include "models/oracle/topics.h"
+#include "models/oracle/kafka/topics.h"
 
 static uint64_t group_bit(const struct judgement *judgement)
 {

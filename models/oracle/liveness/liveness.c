@@ -14,9 +14,9 @@
 #include <string.h>
 
 #include "models/oracle/observed_wire.h"
-#include "models/oracle/required_liveness.h"
-#include "models/oracle/timing.h"
-#include "models/oracle/quorum_available.h"
+#include "models/oracle/liveness/required_liveness.h"
+#include "models/oracle/kafka/timing.h"
+#include "models/oracle/liveness/quorum_available.h"
 
 /* ---- the nodes that work ---- */
 

@@ -1,7 +1,7 @@
 /* Judges liveness that the user demands in a check: see required_liveness.h. */
-#include "models/oracle/required_liveness.h"
+#include "models/oracle/liveness/required_liveness.h"
 
-#include "models/oracle/quorum_available.h"
+#include "models/oracle/liveness/quorum_available.h"
 
 bool liveness_is_demanded(const struct judgement *judgement, uint16_t queue)
 {

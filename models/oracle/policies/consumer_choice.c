@@ -6,7 +6,7 @@
  *   single-active-consumer  only the oldest consumer gets messages. In a quorum queue, a higher priority replaces it
  *                           when it holds none, and a change of the leader does not
  *   priority                a consumer gets no message while one with a higher priority has room */
-#include "models/oracle/shadow_queue.h"
+#include "models/oracle/policies/shadow_queue.h"
 
 struct subscriber {
     uint32_t since; /* its number in the shadow queue */

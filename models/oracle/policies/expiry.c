@@ -3,7 +3,7 @@
  * requeue, a failover or a restart.
  *
  * The age is the present reading of the leader's wall clock, minus the reading when the message entered. */
-#include "models/oracle/shadow_queue.h"
+#include "models/oracle/policies/shadow_queue.h"
 
 int64_t expiry_ttl_ns(const struct hearing *hearing)
 {

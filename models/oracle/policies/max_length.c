@@ -1,7 +1,7 @@
 /* Checks the property `max-length`: a queue drops its next message or refuses a publish exactly when it is full.
  * Messages that consumers hold do not count. The nodes of a quorum queue refuse by themselves, and learn late when it
  * closes and opens. */
-#include "models/oracle/shadow_queue.h"
+#include "models/oracle/policies/shadow_queue.h"
 
 #define OPENS_AT_PERCENT 80
 

@@ -1,7 +1,7 @@
 /* Checks the property `priority`: a queue delivers the oldest of its ready messages with the highest priority. With
  * fair priorities, returned messages come first, and an older normal message gets exactly each third turn among the
  * high ones. A quorum queue always delivers returned messages first, in the order of their return. */
-#include "models/oracle/shadow_queue.h"
+#include "models/oracle/policies/shadow_queue.h"
 
 #define RANK_SHIFT 48
 #define NORMAL_PRIORITY_MAX 4

@@ -1,7 +1,7 @@
 /* Keeps the test oracle's own copy of each replica of a queue: a shadow queue. The oracle compares each decision of the
  * leader with it, for example whether an expired message was old enough. A hearing bundles the arguments of one such
  * comparison. */
-#include "models/oracle/shadow_queue.h"
+#include "models/oracle/policies/shadow_queue.h"
 
 #include "models/contract/retries.h"
 

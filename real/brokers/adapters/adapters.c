@@ -5,7 +5,7 @@
 #include "analysis/text/say.h"
 #include "sim/scenario/broker_names.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 const struct live_broker *const live_brokers[] = {&live_rabbitmq, &live_nats, &live_kafka, NULL};
 

@@ -4,7 +4,7 @@
 
 #include <signal.h>
 
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #define OF_LIBRARY "librdkafka keeps its own behaviour"
 

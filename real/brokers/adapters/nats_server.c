@@ -2,7 +2,7 @@
 #include "real/brokers/adapters/internal.h"
 
 #include "commands/cli/cli.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #define ROUTE_PORT 6222
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "real/brokers/adapters/rabbitmq_rules.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define NODE_NAME "rabbit@host"
 #define COOKIE "crashq" /* no secret: only the sandbox reaches the nodes */

@@ -5,7 +5,7 @@
 #define CRASHQ_LIVE_RECIPE_H
 
 #include "real/brokers/cluster/cluster.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define RECIPE_PORTS_MAX 16
 

@@ -15,7 +15,7 @@
 #include "real/brokers/adapters/internal.h"
 #include "real/brokers/adapters/recipe.h"
 #include "real/supervisor/supervisor.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define SHELL "/bin/sh"
 #define NOT_FOUND 127 /* the status of a shell for a missing program, and of the loader for a missing library */

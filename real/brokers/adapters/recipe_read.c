@@ -6,10 +6,10 @@
 
 #include <signal.h>
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/paste_repair.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/paste_repair.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define NAME_PATTERN "[A-Za-z][A-Za-z0-9_-]*"
 #define PLACEHOLDER "\\{\\{ *(" NAME_PATTERN ") *\\}\\}"

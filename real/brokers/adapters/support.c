@@ -3,8 +3,8 @@
 
 #include "real/brokers/adapters/internal.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/tree.h"
 #include "sim/world/models.h"
 
 #define OF_CLUSTER "cluster.client-detector applies to all clients"

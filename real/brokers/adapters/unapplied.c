@@ -6,7 +6,7 @@
 #include "real/brokers/adapters/internal.h"
 
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* The keys of nodes, links and queues that reach each broker, unless support.c refuses their values. */
 static const char *const common[] = {"cluster.nodes",

@@ -11,7 +11,7 @@
 #include "models/base/bits.h"
 #include "real/brokers/cluster/dead_letter_witness.h"
 #include "real/brokers/cluster/log.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 #define LIVE_NO_NODE UINT32_MAX
 #define LIVE_BODY_MIN 16 /* bytes that name a message */

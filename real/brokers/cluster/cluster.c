@@ -12,7 +12,7 @@
 #include "models/base/bits.h"
 #include "real/brokers/cluster/internal.h"
 #include "real/supervisor/supervisor.h"
-#include "sim/world/silent_reset.h"
+#include "sim/world/parts/silent_reset.h"
 
 #define PROBE_EVERY_NS (50 * NS_PER_MS)
 #define ASK_EVERY_MIN_NS (200 * NS_PER_MS)

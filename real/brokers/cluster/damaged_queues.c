@@ -1,5 +1,5 @@
 /* Finds the queues of a real broker that had too many damaged disks to guarantee their messages (exposed queues), by
- * the rules of models/oracle/damage.c. `crashq live` does not demand durability of them.
+ * the rules of models/oracle/replicas/damage.c. `crashq live` does not demand durability of them.
  *
  * No client sees a repair. So a node is unsound from its start with damaged files until the whole cluster has had no
  * fault for the time that a recovery may take. */

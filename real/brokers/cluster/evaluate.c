@@ -4,7 +4,7 @@
  * ended. Otherwise it stays untested, because the scenario does not say how long a real broker may take. */
 #include "real/brokers/cluster/internal.h"
 
-#include "analysis/measures/latency_bins.h"
+#include "analysis/measures/messages/latency_bins.h"
 #include "models/contract/observed_clients.h"
 #include "models/contract/observed_nodes.h"
 #include "sim/run/faults/kinds.h"

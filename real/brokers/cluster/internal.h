@@ -16,7 +16,7 @@
 #include "real/brokers/cluster/run.h"
 #include "sim/scenario/logs.h"
 #include "sim/world/event.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* ---- user_program.c: runs the user's program alongside the broker, for `crashq test --broker` ---- */
 

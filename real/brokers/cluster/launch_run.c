@@ -7,7 +7,7 @@
 #include "real/brokers/cluster/internal.h"
 #include "real/brokers/cluster/run.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define LOOK_EVERY_MS 100
 #define LAST_LINES 8

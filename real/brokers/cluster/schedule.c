@@ -13,7 +13,7 @@
 #include "real/supervisor/supervisor.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/simulator.h"
-#include "sim/world/silent_reset.h"
+#include "sim/world/parts/silent_reset.h"
 
 #define SILENCE_POLL_NS NS_PER_S
 #define SHUTDOWN_POLL_NS (100 * NS_PER_MS)

@@ -4,7 +4,7 @@
 
 #include "models/base/draw.h"
 #include "real/brokers/cluster/run.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* ---- unsupported_settings.c ---- */
 

@@ -1,6 +1,6 @@
 /* Builds the list of settings that a real broker rejects or ignores. */
 #include "real/brokers/cluster/internal.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 void live_line_add(GPtrArray *lines, const char *format, ...)
 {

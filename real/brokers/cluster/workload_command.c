@@ -11,7 +11,7 @@
 
 #include "analysis/launch/launch.h"
 #include "real/brokers/cluster/internal.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 enum { SHELL_CANNOT_EXECUTE = 126, SHELL_CANNOT_FIND, SHELL_SIGNALS, LINE_CHARACTERS = 160 };
 

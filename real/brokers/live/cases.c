@@ -1,13 +1,13 @@
 /* Records for each queue of `crashq live` whether the faults affected it, and which settings (facts,
- * sim/scenario/facts.h) the run covered. Such a record is a case. `make fidelity` turns the cases of all recordings
- * into the table of the evidence. */
+ * sim/scenario/profiles/facts.h) the run covered. Such a record is a case. `make fidelity` turns the cases of all
+ * recordings into the table of the evidence. */
 #include "analysis/result/json.h"
 #include "real/brokers/live/live.h"
 
 #include <math.h>
 
-#include "sim/scenario/facts.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/profiles/facts.h"
+#include "sim/scenario/yaml/value.h"
 
 /* Whether a measured or a predicted value disagrees with the runs without faults. */
 static bool queue_has_effect(const struct prediction *prediction, uint32_t queue)

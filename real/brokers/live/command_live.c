@@ -1,14 +1,14 @@
 /* Implements `crashq live`, which runs a scenario on a real broker, and prints the simulator's prediction next to the
  * measured results. */
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/report/report.h"
 #include "analysis/result/result.h"
 #include "commands/cli/cli.h"
 #include "commands/study/folder/folder.h"
 #include "real/brokers/live/live.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define SEEDS_MAX 100000
 

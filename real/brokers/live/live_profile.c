@@ -3,8 +3,8 @@
 #include "real/brokers/live/live.h"
 
 #include "sim/scenario/load.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/yaml/tree.h"
 
 bool live_profile_choose(const struct scenario *scenario, const char *title, const char *version,
                          struct scenario **ret_changed)

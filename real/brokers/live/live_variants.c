@@ -7,8 +7,8 @@
 
 #include "analysis/report/report.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
 #include "sim/scenario/version.h"
+#include "sim/scenario/yaml/tree.h"
 
 const char *live_variant_name(const struct scenario *scenario)
 {

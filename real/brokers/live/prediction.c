@@ -9,7 +9,7 @@
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "real/brokers/live/live.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #define SEEDS 200
 #define CALM_SEEDS 5

@@ -5,9 +5,9 @@
 #include "models/base/bits.h"
 #include "real/brokers/virtual/internal.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { STEPS_MAX = 40, FAULTS_TOLD = 8, QUOTED_FAULTS = 4, OUTPUT_LINES = 20 };
 

@@ -4,9 +4,9 @@
  * pattern, so a known defect cannot hide a new defect in the same read. */
 #include "real/brokers/workload/internal.h"
 
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define FIELD_NAMES "symptom|servers|message|stream|seen|log"
 #define SERVERS "single|cluster"

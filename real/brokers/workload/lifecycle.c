@@ -4,7 +4,7 @@
  * estimated from message sizes, using the constants in server/filestore.go and server/stream.go of NATS 2.15.3. */
 #include "real/brokers/workload/internal.h"
 
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 enum {
     SMALL_FILE_BYTES = 32000, /* if max_bytes is below four times this. Other files hold megabytes */

@@ -1,7 +1,7 @@
 /* Reads and writes the operations of a workload: as the list in broker.workload, in words, and as payloads. */
 #include "real/brokers/workload/internal.h"
 
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 #define KINDS "none|any|stream|keys|queue|transactions"
 #define NAMES "create|create-queue|update|publish|set|delete|erase|purge|get|fetch|ack|nak|read"

@@ -10,7 +10,7 @@
 #include <glib.h>
 
 #include "real/brokers/workload/lifecycle.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 #include "sim/world/real_finding.h"
 
 #define WORKLOAD_RECORDS_MAX 50000 /* of one history, and the highest id of a message in an operation */

@@ -4,7 +4,7 @@
 #ifndef CRASHQ_AMQP_ACCOUNTS_H
 #define CRASHQ_AMQP_ACCOUNTS_H
 
-#include "real/programs/amqp/codec.h"
+#include "real/programs/amqp/encoding/codec.h"
 
 #define SALT_BYTES 4
 

@@ -6,8 +6,8 @@
 #include <glib.h>
 
 #include "real/programs/amqp/admin.h"
+#include "real/programs/amqp/encoding/protocol_names.h"
 #include "real/programs/amqp/gateway.h"
-#include "real/programs/amqp/protocol_names.h"
 #include "sim/scenario/scenario.h"
 
 /* ---- bodies.c ---- */

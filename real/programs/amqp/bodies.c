@@ -7,8 +7,8 @@
 #include <glib/gstdio.h>
 #include <string.h>
 
-#include "sim/scenario/paste_repair.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/paste_repair.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define MARK_ID "{{id}}"
 #define MARK_NUMBER "{{n}}"

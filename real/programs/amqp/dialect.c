@@ -5,8 +5,8 @@
 #include "real/programs/amqp/dialect.h"
 
 #include "real/programs/amqp/state.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* The default of `client-detector` suits simulated clients, and is too short for a program in a debugger. */
 static bool chooses_heartbeat(const struct scenario *scenario)

@@ -1,13 +1,13 @@
 /* Interns names, parts of routing keys and headers as numbers (words), by which the simulated nodes route messages
- * (models/broker/exchange.h).
+ * (models/broker/routing/exchange.h).
  *
  * Only definitions keep words, so messages cannot fill the memory. All other texts share one number, which only
  * wildcards match. A number is never used again, because an address with it may still be on its way. */
 #ifndef CRASHQ_AMQP_INTERNED_NAMES_H
 #define CRASHQ_AMQP_INTERNED_NAMES_H
 
-#include "models/broker/exchange.h"
-#include "real/programs/amqp/fields.h"
+#include "models/broker/routing/exchange.h"
+#include "real/programs/amqp/encoding/fields.h"
 
 struct words {
     GHashTable *by_text, *by_number;

@@ -8,7 +8,7 @@
 #define CRASHQ_AMQP_PAYLOADS_H
 
 #include "models/contract/broker_io.h"
-#include "real/programs/amqp/codec.h"
+#include "real/programs/amqp/encoding/codec.h"
 
 struct payload {
     struct message message;

@@ -6,7 +6,7 @@
 #include "commands/deployment/import/import.h"
 #include "models/contract/contract.h"
 #include "real/programs/amqp/amqp.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* ---- entries.c ---- */
 

@@ -2,7 +2,7 @@
  * bindings (the definitions) to the scenario. */
 #include "real/programs/serve/serve.h"
 
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 bool definitions_are_in(const char *path)
 {

@@ -4,7 +4,7 @@
 #include "real/programs/serve/serve.h"
 
 #include "analysis/text/measure_names.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 /* Elsewhere than before the name of a program, the word is an argument, as in `git grep -e a --and -e b`. */
 static bool word_separates(char *const *word)

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define LINE_BYTES_MAX 8192
 #define ERROR_LETTERS_MAX 130

@@ -336,7 +336,7 @@ bool serve_files_give(const struct experiment *experiment, GPtrArray *recordings
 /* ---- simulation.c ---- */
 
 struct stage {
-    struct scenario *scenario; /* borrowed; see analysis/result/serve_session.h */
+    struct scenario *scenario; /* borrowed; see analysis/result/serve/serve_session.h */
     struct world_shape *shape;
     struct simulator *sim; /* the owner makes it from `shape`, and stage_free() frees it */
     enum simulator_status status;

@@ -9,7 +9,7 @@
 
 #include "analysis/result/result.h"
 #include "models/base/units.h"
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 
 #define TOPOLOGY_BYTES (64U << 20) /* committed when it is first used */
 

@@ -12,7 +12,7 @@
 #include "analysis/result/result.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define FOLLOW_NS (10 * NS_PER_MS)
 #define READ_BYTES 65536

@@ -19,7 +19,7 @@
 
 #include "commands/study/experiment/experiment.h"
 #include "real/programs/test_run/test_run.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define REDUCTIONS_MAX 10
 #define REDELIVERY_EXTRA_NS (130 * NS_PER_S) /* with it, a patient run outlasts a redelivery timer of five minutes */

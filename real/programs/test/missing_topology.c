@@ -3,7 +3,7 @@
 #include "real/programs/test/internal.h"
 
 #include "commands/deployment/audit/audit.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define BODY "{\"id\": \"{{id}}\", \"n\": {{n}}}"
 #define JSON "application/json"

@@ -5,8 +5,8 @@
 #include "commands/deployment/audit/audit.h"
 #include "models/base/units.h"
 #include "real/programs/serve/serve.h"
-#include "sim/scenario/value.h"
-#include "sim/world/silent_reset.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/world/parts/silent_reset.h"
 
 #define SECONDS(count) ((count)*NS_PER_S)
 #define RECOVERY_NS SECONDS(16)    /* the default patience, and one pause of a usual client between two attempts */

@@ -9,7 +9,7 @@
 #include "commands/deployment/audit/audit.h"
 #include "commands/study/experiment/experiment.h"
 #include "real/programs/serve/serve.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define NAME_BYTES_MAX 30
 #define NEEDS_SHELL "|&;<>()$`*?[~#\n"

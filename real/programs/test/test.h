@@ -9,7 +9,7 @@
 
 #include "analysis/result/result.h"
 #include "commands/cli/cli.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* ---- test_setup.c ---- */
 

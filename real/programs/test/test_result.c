@@ -11,7 +11,7 @@
 #include "models/base/units.h"
 #include "real/programs/report/report.h"
 #include "real/programs/verdict/verdict.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #define RECORD_DEPTH_MAX 16
 

@@ -15,8 +15,8 @@
 #include "real/programs/serve/serve.h"
 #include "real/programs/test_run/test_run.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define NODES 3
 #define LATENCY "1ms"   /* a threaded client has time for a mistake during a round trip */

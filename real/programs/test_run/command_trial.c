@@ -9,8 +9,8 @@
 #include "real/programs/test_run/test_run.h"
 #include "real/programs/verdict/verdict.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define EVENT_BYTES_MAX (32U << 20) /* more than the tracer's excerpts */
 #define AFTER_EXPECTATION "'crashq list measures' explains the measure."

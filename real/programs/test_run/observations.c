@@ -9,7 +9,7 @@
 #include "models/base/digest.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/world/silent_reset.h"
+#include "sim/world/parts/silent_reset.h"
 
 #define FAULT_AT_NS (2 * NS_PER_MS) /* the targets of one fault are told within this time */
 #define TARGETS_SHOWN 8

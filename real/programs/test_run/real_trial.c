@@ -7,7 +7,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define HEARTBEAT_BYTES_MAX 32     /* of the usual protocols; any message is longer */
 #define PROMPT_NS (20 * NS_PER_MS) /* a transfer so close to a line belongs to it */

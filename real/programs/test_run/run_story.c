@@ -14,7 +14,7 @@
 #include "analysis/text/numbers.h"
 #include "models/base/units.h"
 #include "models/contract/observed_clients.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 #include "sim/world/event.h"
 
 #define READ_BYTES 65536

@@ -37,7 +37,7 @@ struct blackbox_event {
     uint32_t node;       /* an index of the scenario's nodes */
     uint32_t flags;
     uint64_t value;
-    uint32_t spared; /* of a fault: the parts of the program that go on (real/supervisor/process_set.h) */
+    uint32_t spared; /* of a fault: the parts of the program that go on (real/supervisor/sandbox/process_set.h) */
 };
 
 /* The verdict borrows all but the sightings. */

@@ -4,8 +4,8 @@
 #include "models/contract/observed_nodes.h"
 #include "real/programs/verdict/verdict_state.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/world/shape_clocks.h"
-#include "sim/world/silent_reset.h"
+#include "sim/world/parts/silent_reset.h"
+#include "sim/world/shape/shape_clocks.h"
 
 #define RECENT_NS (2 * NS_PER_S) /* a queue that the program has used so recently is in use */
 #define JITTER_NS (50 * NS_PER_MS)

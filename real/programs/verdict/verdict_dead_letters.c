@@ -3,7 +3,7 @@
  *
  * A letter that never had a route is no finding by itself: its exchange may belong to an operator, and exist in
  * production. A classic queue cannot pass a letter on safely, so that loss is the broker's. */
-#include "analysis/measures/dead_letters.h"
+#include "analysis/measures/messages/dead_letters.h"
 #include "real/programs/verdict/verdict_state.h"
 
 #define NO_QUEUE UINT16_MAX

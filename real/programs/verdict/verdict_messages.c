@@ -1,6 +1,6 @@
 /* Finds out for `crashq test` and `crashq serve` which messages the program under test has lost, and why. It follows
- * the program's publishes and deliveries (sim/run/guest_observations.c). The recorder, which collects the measures of a
- * run, knows which publishes are gone.
+ * the program's publishes and deliveries (sim/run/guest/guest_observations.c). The recorder, which collects the
+ * measures of a run, knows which publishes are gone.
  *
  * Publishes with the same address and message-id are one message. Without an id, an equal body may also be a new
  * message, such as a second "ping". It counts as sent again if an earlier one is in doubt, because it was nacked or its

@@ -11,7 +11,7 @@
 #include "analysis/story/story.h"
 #include "models/base/units.h"
 #include "real/programs/verdict/verdict_state.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define MORE_TIME "Give the program more time with duration or drain.for, or end the faults earlier."
 #define LONGER_WORK "The command ended too soon after the fault. Let it work for a minute."

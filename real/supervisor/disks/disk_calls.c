@@ -13,7 +13,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#include "real/supervisor/disks.h"
+#include "real/supervisor/disks/disks.h"
 
 #define OPEN_WRITES (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)
 #define TRANSFER_BYTES_MAX 0x7ffff000 /* of one call in Linux */

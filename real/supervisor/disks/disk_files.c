@@ -1,6 +1,6 @@
 /* Keeps an undo log for each file that a traced program writes. A simulated power loss uses it to take back unsynced
  * writes. */
-#include "real/supervisor/disk_files.h"
+#include "real/supervisor/disks/disk_files.h"
 
 #include <fcntl.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #include <sys/sysmacros.h>
 #include <time.h>
 
-#include "real/supervisor/disks.h"
+#include "real/supervisor/disks/disks.h"
 
 #define BLOCK_BYTES 4096
 #define BLOCKS (UINT64_C(1) << 24) /* 64 GiB */

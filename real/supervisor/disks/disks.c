@@ -1,6 +1,6 @@
 /* Simulates the disk of traced processes: its file system journal, its speed, and the loss of unsynced data in a
  * power failure. See disks.h. */
-#include "real/supervisor/disks.h"
+#include "real/supervisor/disks/disks.h"
 
 #include <errno.h>
 #include <fcntl.h>

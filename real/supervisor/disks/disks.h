@@ -19,7 +19,7 @@
 #ifndef CRASHQ_SUPERVISOR_DISKS_H
 #define CRASHQ_SUPERVISOR_DISKS_H
 
-#include "real/supervisor/disk_files.h"
+#include "real/supervisor/disks/disk_files.h"
 #include "real/supervisor/handlers.h"
 
 enum entry_kind {

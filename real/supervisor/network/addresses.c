@@ -1,6 +1,6 @@
 /* Builds and inspects socket addresses, sets socket options and local routes, and connects or resets sockets. The
  * supervisor uses these helpers to emulate a network between traced processes. */
-#include "real/supervisor/addresses.h"
+#include "real/supervisor/network/addresses.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

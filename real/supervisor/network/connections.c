@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #include "real/supervisor/handlers.h"
-#include "real/supervisor/links.h"
+#include "real/supervisor/network/links.h"
 
 #define STATE_ESTABLISHED 1
 #define STATE_SYN_SENT 2

@@ -1,9 +1,9 @@
 /* Makes a TCP socket drop incoming packets by raising its minimum TTL. */
-#include "real/supervisor/drop_packets.h"
+#include "real/supervisor/network/drop_packets.h"
 
 #include <errno.h>
 
-#include "real/supervisor/addresses.h"
+#include "real/supervisor/network/addresses.h"
 
 #define TTL_MAX 255
 

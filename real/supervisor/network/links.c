@@ -1,6 +1,6 @@
 /* Emulates the network between simulated machines (hosts) on one loopback device. The tracer relays each TCP
  * connection between two hosts (a wire). A lane is one direction between two hosts, with its delay and loss. */
-#include "real/supervisor/links.h"
+#include "real/supervisor/network/links.h"
 
 #include <errno.h>
 #include <linux/filter.h>

@@ -7,7 +7,7 @@
 #ifndef CRASHQ_SUPERVISOR_LINKS_H
 #define CRASHQ_SUPERVISOR_LINKS_H
 
-#include "real/supervisor/tcp_emulation.h"
+#include "real/supervisor/network/tcp_emulation.h"
 
 /* Creates `tree->links` if necessary. False: the run has no network of its own, or see errno. */
 bool links_need(struct tree *tree);

@@ -11,9 +11,9 @@
 #ifndef CRASHQ_SUPERVISOR_TCP_EMULATION_H
 #define CRASHQ_SUPERVISOR_TCP_EMULATION_H
 
-#include "real/supervisor/addresses.h"
+#include "real/supervisor/network/addresses.h"
 #include "real/supervisor/tree.h"
-#include "sim/run/tcp.h"
+#include "sim/run/network/tcp.h"
 
 #define LANE_CUT_PPM 1000000
 

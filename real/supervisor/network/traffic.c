@@ -6,7 +6,7 @@
 #include <sys/syscall.h>
 
 #include "real/supervisor/handlers.h"
-#include "real/supervisor/links.h"
+#include "real/supervisor/network/links.h"
 
 #define FORWARDS_MAX 64
 

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "real/supervisor/handlers.h"
-#include "real/supervisor/links.h"
+#include "real/supervisor/network/links.h"
 
 static int receive_flags(const struct call *call)
 {

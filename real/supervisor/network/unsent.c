@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "real/supervisor/handlers.h"
-#include "real/supervisor/links.h"
+#include "real/supervisor/network/links.h"
 
 #define RED_ZONE_BYTES 128 /* below the stack pointer, where a leaf function keeps data */
 

@@ -1,6 +1,6 @@
 /* Isolates the program under test in unprivileged Linux namespaces. A run gets its own network, process ids and
  * temporary directory. */
-#include "real/supervisor/isolation.h"
+#include "real/supervisor/sandbox/isolation.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,7 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "real/supervisor/mounts.h"
+#include "real/supervisor/sandbox/mounts.h"
 
 #define DEPTH_MAX 64                        /* directories that are open at once */
 #define BUFFER_BYTES "4096 4194304 4194304" /* least, first and most: the kernel would adapt it by real time */

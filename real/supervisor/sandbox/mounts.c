@@ -1,7 +1,7 @@
 /* Mounts the private file systems of the program under test (the command), when isolation.c creates its namespaces. A
  * run gets an empty /dev/shm, and overlays: the command reads the files below them, and its changes go to memory that
  * ends with the run. Paths that must stay shared are opened before, and bound to their old place afterwards. */
-#include "real/supervisor/mounts.h"
+#include "real/supervisor/sandbox/mounts.h"
 
 #include <errno.h>
 #include <fcntl.h>

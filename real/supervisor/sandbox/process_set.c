@@ -1,6 +1,6 @@
 /* Starts, signals and restarts the parts of a user's program (process_set.h). The times are the defaults of the kubelet
  * and of systemd.service(5). */
-#include "real/supervisor/process_set.h"
+#include "real/supervisor/sandbox/process_set.h"
 
 #include <glib.h>
 #include <signal.h>

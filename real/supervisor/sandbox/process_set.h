@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "real/supervisor/service_manager.h"
+#include "real/supervisor/sandbox/service_manager.h"
 
 #define PROCESS_SET_SEPARATOR "\037" /* this word stands between the commands of the parts */
 #define PROCESS_SET_ALL UINT32_MAX

@@ -1,5 +1,5 @@
 /* Imitates the defaults of systemd and Kubernetes (service_manager.h). */
-#include "real/supervisor/service_manager.h"
+#include "real/supervisor/sandbox/service_manager.h"
 
 #include <errno.h>
 #include <glib.h>

@@ -1,5 +1,5 @@
 /* Applies the moves of a random walk, and lists the actions that can follow each. */
-#include "sim/check/random_walk.h"
+#include "sim/check/random_walks/random_walk.h"
 
 #include <string.h>
 

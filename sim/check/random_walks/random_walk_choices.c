@@ -8,7 +8,7 @@
  * - It often crashes a node right after one class of actions has changed its disk, before the others know of that.
  * - It may keep a bare majority up. Consecutive majorities then share a single node, on which all safety depends. */
 #include "models/base/draw.h"
-#include "sim/check/random_walk.h"
+#include "sim/check/random_walks/random_walk.h"
 
 #define CALM_MOVES 100u /* at the end, without faults, so that liveness can be judged */
 #define USUAL_SPEED 16u /* a slow part has the speed 1 */

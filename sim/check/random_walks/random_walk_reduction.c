@@ -2,7 +2,7 @@
  * moves, as in delta debugging, and keeps each path that still fails in the same way. */
 #include <string.h>
 
-#include "sim/check/random_walk.h"
+#include "sim/check/random_walks/random_walk.h"
 
 #define TRIES_MAX 20000u
 #define SMALL_BLOCK 8u /* up to this size, each size and each position is tried */

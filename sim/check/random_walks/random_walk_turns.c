@@ -8,7 +8,7 @@
 #include "models/base/check.h"
 #include "models/base/host.h"
 #include "sim/check/election_bound.h"
-#include "sim/check/random_walk.h"
+#include "sim/check/random_walks/random_walk.h"
 
 #define TRANSITIONS_PER_WALK 5000u /* take about as long as one walk */
 #define TURN_WALKS_MIN 200u

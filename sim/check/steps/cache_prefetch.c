@@ -1,7 +1,7 @@
 /* Speeds up the model checker with CPU prefetch instructions for the table entries that its next transitions will read.
  * A state is a tuple of ids, one for the content of each node, disk or other part. The memo is the cache of executed
  * steps. */
-#include "sim/check/cache_prefetch.h"
+#include "sim/check/steps/cache_prefetch.h"
 
 #define ROUNDS 2 /* a connection or a disk, and then an actor */
 

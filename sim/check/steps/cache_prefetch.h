@@ -4,7 +4,7 @@
 #ifndef CRASHQ_CHECK_CACHE_PREFETCH_H
 #define CRASHQ_CHECK_CACHE_PREFETCH_H
 
-#include "sim/check/memo.h"
+#include "sim/check/steps/memo.h"
 
 #define PREFETCH_PATHS_MAX 16
 

@@ -1,4 +1,4 @@
-#include "sim/check/catalogue.h"
+#include "sim/check/steps/catalogue.h"
 
 #include <string.h>
 

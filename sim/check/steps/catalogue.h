@@ -5,7 +5,7 @@
 #ifndef CRASHQ_CHECK_CATALOGUE_H
 #define CRASHQ_CHECK_CATALOGUE_H
 
-#include "sim/check/intern.h"
+#include "sim/check/storage/intern.h"
 #include "sim/world/part.h"
 
 struct known_input {

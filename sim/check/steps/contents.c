@@ -1,6 +1,6 @@
 /* Stores each distinct state (content) of a node, client, disk or connection once, and gives it a number. The model
  * checker can then store a state of the whole system as a short tuple of numbers (contents.h). */
-#include "sim/check/contents.h"
+#include "sim/check/steps/contents.h"
 
 #include <string.h>
 

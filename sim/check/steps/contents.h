@@ -7,8 +7,8 @@
 #ifndef CRASHQ_CHECK_CONTENTS_H
 #define CRASHQ_CHECK_CONTENTS_H
 
-#include "sim/check/enabled_actions.h"
-#include "sim/check/state_compression.h"
+#include "sim/check/steps/enabled_actions.h"
+#include "sim/check/storage/state_compression.h"
 
 /* The number of a content is its index, which is not 0, and a summary of its offers in the highest bits. So the search
  * finds the parts that can act without a look at the others. The summary is 0 if the content offers only faults. */

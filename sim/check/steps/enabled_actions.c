@@ -1,6 +1,6 @@
 /* Lists, sorts and caches offers for the model checker. An offer is an action that one part of the system can take in
  * its present state: for example, a connection can deliver its next frame. Budgets limit the number of faults. */
-#include "sim/check/enabled_actions.h"
+#include "sim/check/steps/enabled_actions.h"
 
 #include <string.h>
 

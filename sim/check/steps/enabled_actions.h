@@ -4,7 +4,7 @@
 #ifndef CRASHQ_CHECK_ENABLED_ACTIONS_H
 #define CRASHQ_CHECK_ENABLED_ACTIONS_H
 
-#include "sim/check/catalogue.h"
+#include "sim/check/steps/catalogue.h"
 
 struct offer {
     uint32_t action;        /* number in the catalogue */

@@ -1,7 +1,7 @@
 /* Merges several inputs to one part of the simulated system, such as three writes to a disk, into one bundle. The model
  * checker then caches one step for all of them in its memo. Only silent inputs are merged: those that cause no further
  * ones. */
-#include "sim/check/input_batch.h"
+#include "sim/check/steps/input_batch.h"
 
 #include <string.h>
 

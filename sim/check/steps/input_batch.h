@@ -10,7 +10,7 @@
 #ifndef CRASHQ_CHECK_INPUT_BATCH_H
 #define CRASHQ_CHECK_INPUT_BATCH_H
 
-#include "sim/check/catalogue.h"
+#include "sim/check/steps/catalogue.h"
 
 #define BUNDLE_INPUTS_MAX 32
 

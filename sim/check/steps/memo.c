@@ -1,10 +1,10 @@
-#include "sim/check/memo.h"
+#include "sim/check/steps/memo.h"
 
 #include <string.h>
 
 #include "models/base/check.h"
 #include "models/base/host.h"
-#include "sim/check/input_batch.h"
+#include "sim/check/steps/input_batch.h"
 #include "sim/check/election_bound.h"
 
 #define STEP_UNITS_MAX (UINT64_C(1) << 32)

@@ -17,7 +17,7 @@
 #include <string.h>
 
 #include "models/base/host.h"
-#include "sim/check/contents.h"
+#include "sim/check/steps/contents.h"
 
 enum edge { EDGE_INPUT, EDGE_CUT, EDGE_DISK, EDGE_PICK };
 

@@ -1,4 +1,4 @@
-#include "sim/check/successor.h"
+#include "sim/check/steps/successor.h"
 
 #include "models/base/check.h"
 #include "models/base/inlining.h"

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_CHECK_SUCCESSOR_H
 #define CRASHQ_CHECK_SUCCESSOR_H
 
-#include "sim/check/memo.h"
+#include "sim/check/steps/memo.h"
 
 enum successor_kind {
     SUCCESSOR_DONE,

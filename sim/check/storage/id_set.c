@@ -1,6 +1,6 @@
 /* A concurrent hash set of 32-bit ids, with which the threads of the model checker store equal objects only once. Only
  * the growth of the table takes a lock (id_set.h). */
-#include "sim/check/id_set.h"
+#include "sim/check/storage/id_set.h"
 
 #include "models/base/check.h"
 

@@ -10,7 +10,7 @@
 #include <stdatomic.h>
 
 #include "models/base/digest.h"
-#include "sim/check/memory.h"
+#include "sim/check/storage/memory.h"
 
 struct ids_table {
     uint64_t mask;            /* number of slots - 1; the number is a power of two */

@@ -1,4 +1,4 @@
-#include "sim/check/intern.h"
+#include "sim/check/storage/intern.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #ifndef CRASHQ_CHECK_INTERN_H
 #define CRASHQ_CHECK_INTERN_H
 
-#include "sim/check/id_set.h"
+#include "sim/check/storage/id_set.h"
 
 #define INTERN_UNITS_MAX (UINT64_C(1) << 30)
 

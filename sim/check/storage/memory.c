@@ -1,4 +1,4 @@
-#include "sim/check/memory.h"
+#include "sim/check/storage/memory.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_CHECK_MIN_HEAP_H
 #define CRASHQ_CHECK_MIN_HEAP_H
 
-#include "sim/check/memory.h"
+#include "sim/check/storage/memory.h"
 
 struct min_heap {
     struct steady *array;

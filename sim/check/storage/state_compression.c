@@ -1,6 +1,6 @@
 /* Compresses the states of the model checker by deduplication. It cuts each block of memory into pieces of 128 bytes,
  * stores each distinct piece once, and represents the block as a list of their ids. */
-#include "sim/check/state_compression.h"
+#include "sim/check/storage/state_compression.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
 #ifndef CRASHQ_CHECK_STATE_COMPRESSION_H
 #define CRASHQ_CHECK_STATE_COMPRESSION_H
 
-#include "sim/check/id_set.h"
+#include "sim/check/storage/id_set.h"
 
 #define PIECE_BYTES 128
 

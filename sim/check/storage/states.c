@@ -1,4 +1,4 @@
-#include "sim/check/states.h"
+#include "sim/check/storage/states.h"
 
 #include <string.h>
 

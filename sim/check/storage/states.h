@@ -9,7 +9,7 @@
 #ifndef CRASHQ_CHECK_STATES_H
 #define CRASHQ_CHECK_STATES_H
 
-#include "sim/check/memory.h"
+#include "sim/check/storage/memory.h"
 
 #define STATES_LIMIT (UINT32_MAX - 1)
 /* Tuples lie in blocks. A forgotten block serves later states, because it is still mapped, and often in the cache. */

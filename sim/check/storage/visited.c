@@ -1,4 +1,4 @@
-#include "sim/check/visited.h"
+#include "sim/check/storage/visited.h"
 
 #include "models/base/check.h"
 

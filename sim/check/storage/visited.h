@@ -13,7 +13,7 @@
 #define CRASHQ_CHECK_VISITED_H
 
 #include "models/base/digest.h"
-#include "sim/check/memory.h"
+#include "sim/check/storage/memory.h"
 
 struct visited_table {
     uint64_t room;

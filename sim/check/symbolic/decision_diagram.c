@@ -1,6 +1,6 @@
-#include "sim/check/decision_diagram.h"
+#include "sim/check/symbolic/decision_diagram.h"
 
-#include "sim/check/id_set.h"
+#include "sim/check/storage/id_set.h"
 
 #define ROOM_FIRST 4096u
 #define CACHE_ROOM_MAX (1u << 24)

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_CHECK_DECISION_DIAGRAM_H
 #define CRASHQ_CHECK_DECISION_DIAGRAM_H
 
-#include "sim/check/memory.h"
+#include "sim/check/storage/memory.h"
 
 enum { SET_EMPTY, SET_END /* contains only the tuple of length 0 */ };
 

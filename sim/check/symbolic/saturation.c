@@ -2,7 +2,7 @@
  * its own actions. Closed sets are much smaller diagrams than the layers of a breadth-first search.
  *
  * Each value of the level gets a row. A value is ranked after the values that lead to it, so most rows fire once. */
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 #define COLLECT_WORDS (UINT32_C(1) << 29) /* collect a heap of this size even if memory is plentiful */
 

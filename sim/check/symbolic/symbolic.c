@@ -1,6 +1,6 @@
 /* The outer loop of the symbolic search. It handles everything that depends on the whole state: timeouts, quiet states,
  * budgets and faults. It finishes all states with n faults before it injects another fault. */
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 #include "sim/check/expansion.h"
 

@@ -7,9 +7,9 @@
 
 #include <setjmp.h>
 
-#include "sim/check/decision_diagram.h"
 #include "sim/check/election_bound.h"
-#include "sim/check/min_heap.h"
+#include "sim/check/storage/min_heap.h"
+#include "sim/check/symbolic/decision_diagram.h"
 
 #define SYMBOLIC_PARTS_MAX 64
 #define LEVEL_TOP 1u /* the budgets have level 0 */

@@ -1,7 +1,7 @@
 /* Applies actions to whole sets of states. A level performs its own tasks, passes tasks down to the lower levels, and
  * returns the remaining work to its caller. The states in a set can respond differently, so the result is a set for
  * each remaining work. */
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 #define WORK_SEVERAL UINT32_MAX /* in place of work: the child is a list of arcs (work, set) */
 #define INSERTION_SORT_MAX 12

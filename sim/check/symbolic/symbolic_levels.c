@@ -1,7 +1,7 @@
 /* Assigns the parts to the levels of the diagram, and converts between states and sets. The order of the levels affects
  * only the speed. Each node stays close to its disk and its connections. */
 #include "models/base/check.h"
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 enum { SAME_LEVEL, NEW_LEVEL };
 

@@ -1,7 +1,7 @@
 /* A symmetry reduction for checks with a single fault. A node alternates between two connection slots while it retries
  * a crashed peer, which doubles all later states. So the search follows each refusal at once with a second attempt and
  * refusal, and the next attempt reuses the first slot. These are real actions, so counterexamples replay. */
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 bool slots_are_reused(const struct symbolic *search, uint32_t action)
 {

@@ -1,7 +1,7 @@
 /* Performs tasks on the parts of a single level, with the memoised steps of the explicit search. It must produce the
  * same transitions as expand.c, which test_symbolic.c verifies. */
 #include "models/base/check.h"
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 struct cursor {
     struct symbolic *search;

@@ -1,7 +1,7 @@
 /* Builds counterexamples for the symbolic search. Saturation keeps no parents, so this is a best-first search backwards
  * through the reached states. A candidate predecessor is a few local steps away on each level, and differs only around
  * one actor. expand.c confirms each transition, and trace.c then replays the whole path. */
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 #define DISTANCE_FIRST 2u /* how often one action changes the same level: usually, and at most */
 #define DISTANCE_MAX 8u

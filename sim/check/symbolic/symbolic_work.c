@@ -1,6 +1,6 @@
 /* Numbers lists of tasks, and decides which tasks a level runs next. Only silent tasks can be overtaken, so each part
  * gets its inputs in the same order as in world_apply(). */
-#include "sim/check/symbolic.h"
+#include "sim/check/symbolic/symbolic.h"
 
 struct tasks work_tasks(const struct symbolic *search, uint32_t work)
 {

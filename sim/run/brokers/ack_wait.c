@@ -21,7 +21,7 @@
 #include "models/contract/observed_clients.h"
 #include "sim/run/brokers/nats.h"
 #include "sim/scenario/consumer_type.h"
-#include "sim/world/client_setup.h"
+#include "sim/world/shape/client_setup.h"
 
 #define LEADER_POLL_NS (10 * NS_PER_MS)
 #define DISPATCH_UNITS 3 /* with its leaf and branch in the map */

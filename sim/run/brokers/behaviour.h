@@ -6,7 +6,7 @@
 #ifndef CRASHQ_BEHAVIOUR_H
 #define CRASHQ_BEHAVIOUR_H
 
-#include "sim/run/event_queue.h"
+#include "sim/run/event_queue/event_queue.h"
 #include "sim/run/simulator.h"
 #include "sim/run/snapshot.h"
 

@@ -10,7 +10,7 @@
  * whenever the connection between their nodes works. It looks at a group only from a fault until all follow again. */
 #include "models/base/bits.h"
 #include "sim/run/brokers/nats.h"
-#include "sim/world/client_setup.h"
+#include "sim/world/shape/client_setup.h"
 
 #define LOOK_NS (20 * NS_PER_MS)
 

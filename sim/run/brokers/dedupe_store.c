@@ -12,7 +12,7 @@
 #include "models/contract/observed_clients.h"
 #include "models/contract/pipelines.h"
 #include "sim/run/simulator_state.h"
-#include "sim/world/shape_pipeline.h"
+#include "sim/world/shape/shape_pipeline.h"
 
 struct entry {
     uint32_t next;

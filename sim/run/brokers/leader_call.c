@@ -12,7 +12,7 @@
  * The broker's core follows each leader at once, so the simulator holds the client's frames back. The model checker
  * needs none of this, because it delivers each frame at any time. */
 #include "sim/run/simulator_state.h"
-#include "sim/world/client_setup.h"
+#include "sim/world/shape/client_setup.h"
 
 #define ASK_EVERY_NS (10 * NS_PER_MS)
 #define NO_QUEUE UINT16_MAX

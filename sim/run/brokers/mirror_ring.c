@@ -7,8 +7,8 @@
  *
  * The core sends from the leader to each follower, with a delay of 1 ns. The simulator holds that timer back while such
  * a link is cut, until TCP's next retransmission. */
+#include "sim/run/network/tcp_timers.h"
 #include "sim/run/simulator_state.h"
-#include "sim/run/tcp_timers.h"
 
 #define LOOK_NS (100 * NS_PER_MS) /* whether the connection has ended meanwhile */
 

@@ -22,7 +22,7 @@
 #include <string.h>
 
 #include "sim/run/brokers/kafka.h"
-#include "sim/run/tcp_timers.h"
+#include "sim/run/network/tcp_timers.h"
 #include "sim/world/suspicion.h"
 
 #define OWN_IDENTITY UINT64_C(0x73657373) /* separates these random numbers from others */

@@ -15,7 +15,7 @@
 #include "models/base/omap.h"
 #include "models/contract/observed_host.h"
 #include "sim/run/brokers/nats.h"
-#include "sim/world/client_setup.h"
+#include "sim/world/shape/client_setup.h"
 #include "sim/world/takers.h"
 
 #define DIVERSION_UNITS 2

@@ -1,6 +1,6 @@
 /* Cross-checks the failure detectors: it computes a second time, with independent code, when a detector must suspect a
  * silent peer. An account is the list of heartbeat samples for this computation (detector_deadlines.h). */
-#include "sim/run/detector_deadlines.h"
+#include "sim/run/detectors/detector_deadlines.h"
 
 #include "models/base/check.h"
 #include "models/base/intmath.h"

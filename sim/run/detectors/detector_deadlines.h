@@ -1,6 +1,6 @@
 /* Cross-checks the failure detectors. The simulator keeps its own record (account) of the heartbeats that a detector
  * has received, and computes when the detector must suspect its peer (docs/reference/detectors.md). The oracle compares
- * both times (models/oracle/detection.c). Private to this folder.
+ * both times (models/oracle/liveness/detection.c). Private to this folder.
  *
  * The detectors keep running sums and sorted lists. The account shares no code and no state with them: it only stores
  * the samples, and each computation reads all of them. So it is due only after a part of the window has changed, and

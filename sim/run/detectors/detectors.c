@@ -3,11 +3,11 @@
  *
  * The watchers lie in the order of their lanes, so those of clients come first. Each is followed by the host's
  * account of its heartbeats, and by its arrivals. */
-#include "sim/run/detectors.h"
+#include "sim/run/detectors/detectors.h"
 
 #include "models/oracle/observed_wire.h"
-#include "sim/run/detector_deadlines.h"
-#include "sim/world/client_setup.h"
+#include "sim/run/detectors/detector_deadlines.h"
+#include "sim/world/shape/client_setup.h"
 
 uint32_t watchers_count(const struct world_shape *shape, uint32_t connection)
 {

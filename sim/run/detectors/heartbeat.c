@@ -22,8 +22,8 @@
 #include "models/base/digest.h"
 #include "models/detector/detector.h"
 #include "sim/run/clocks.h"
-#include "sim/run/detectors.h"
-#include "sim/world/client_setup.h"
+#include "sim/run/detectors/detectors.h"
+#include "sim/world/shape/client_setup.h"
 #include "sim/world/suspicion.h"
 
 #define HEARTBEAT_BYTES 8                         /* an AMQP frame without a body (4.2.7) */

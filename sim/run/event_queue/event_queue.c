@@ -1,5 +1,5 @@
 /* See event_queue.h. */
-#include "sim/run/event_queue.h"
+#include "sim/run/event_queue/event_queue.h"
 
 #include <string.h>
 

@@ -9,7 +9,7 @@
 #ifndef CRASHQ_EVENT_QUEUE_H
 #define CRASHQ_EVENT_QUEUE_H
 
-#include "sim/run/radix_heap.h"
+#include "sim/run/event_queue/radix_heap.h"
 
 /* A future event. The queue does not interpret the fields. */
 struct due {

@@ -1,5 +1,5 @@
 /* See radix_heap.h. */
-#include "sim/run/radix_heap.h"
+#include "sim/run/event_queue/radix_heap.h"
 
 #include <string.h>
 

@@ -14,7 +14,7 @@
 
 #include <stdbool.h>
 
-#include "sim/run/vector.h"
+#include "sim/run/event_queue/vector.h"
 
 struct due_entry {
     int64_t time_ns;

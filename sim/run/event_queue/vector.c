@@ -1,5 +1,5 @@
 /* See vector.h. */
-#include "sim/run/vector.h"
+#include "sim/run/event_queue/vector.h"
 
 #include <string.h>
 

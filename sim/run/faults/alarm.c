@@ -2,7 +2,7 @@
  * publishers (sim/run/alarms.c). A restart frees the memory. */
 #include "sim/run/faults/kinds.h"
 #include "sim/run/simulator_state.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key alarm_keys[] = {
     {IN_FAULT, "alarm", KEY_OWN, .line = "a memory alarm blocks the publishers of all nodes; consumers continue"},

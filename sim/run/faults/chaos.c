@@ -3,7 +3,7 @@
 #include "models/base/intmath.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* clang-format off */
 #define CHAOS_WEIGHT(number, action, text)                                                                             \

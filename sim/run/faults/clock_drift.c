@@ -1,7 +1,7 @@
 /* Defines the scenario fault `clock-drift`: the wall clock and the monotonic clock of a simulated node run too fast or
  * too slowly (sim/run/clocks.c). Heartbeats then seem late, either to this node or to its peers. */
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key clock_drift_keys[] = {
     {IN_FAULT, "clock-drift", KEY_OWN,

@@ -2,7 +2,7 @@
  * the fault ends (sim/run/clocks.c). Timers and failure detectors use the monotonic clock, so all guarantees of the
  * broker must still hold. */
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 #define JUMP_NS_MAX (UINT64_C(7) * 86400 * 1000000000) /* with the longest TTL, within the range of an expiry time */
 

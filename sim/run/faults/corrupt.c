@@ -1,8 +1,8 @@
 /* Defines the scenario fault `corrupt`: the simulated disk damages a synced log record of a running or stopped node.
- * This file chooses the record and the kind of damage, and sim/world/disk_damage.c applies it. */
+ * This file chooses the record and the kind of damage, and sim/world/parts/disk_damage.c applies it. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key corrupt_keys[] = {
     {IN_FAULT, "corrupt", KEY_OWN, .line = "stored data is damaged; the node finds this when it next starts"},

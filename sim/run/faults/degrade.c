@@ -1,7 +1,7 @@
 /* degrade: a link becomes slow or lossy. If several such faults hit a link, the latest one applies. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key degrade_keys[] = {
     {IN_FAULT, "degrade", KEY_OWN,

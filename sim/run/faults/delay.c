@@ -2,7 +2,7 @@
  * network's latency and any `degrade`. A connection still delivers all its frames in order. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key delay_keys[] = {
     {IN_FAULT, "delay", KEY_CHANGE, FAULT_FIELD(latency),

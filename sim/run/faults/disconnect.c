@@ -2,8 +2,8 @@
  * oldest still arrives. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/run/guest_connections.h"
-#include "sim/scenario/keys.h"
+#include "sim/run/guest/guest_connections.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key disconnect_keys[] = {
     {IN_FAULT, "disconnect", KEY_OWN, .line = "its connections are reset"},

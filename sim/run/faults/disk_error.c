@@ -3,7 +3,7 @@
  * a power loss, because the operating system drops the data that it could not write. An idle node notices nothing. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key disk_error_keys[] = {
     {IN_FAULT, "disk-error", KEY_OWN,

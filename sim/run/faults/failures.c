@@ -4,7 +4,7 @@
 
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* clang-format off */
 static const struct key failures_keys[] = {

@@ -2,7 +2,7 @@
  * blocks the publishers (sim/run/alarms.c). The node can still write its log. */
 #include "sim/run/faults/kinds.h"
 #include "sim/run/simulator_state.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key full_disk_keys[] = {
     {IN_FAULT, "full-disk", KEY_OWN, .line = "a disk alarm blocks the publishers of all nodes, also after a restart"},

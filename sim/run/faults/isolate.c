@@ -1,7 +1,7 @@
 /* isolate: no packet passes between its targets and all others. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key isolate_keys[] = {
     {IN_FAULT, "isolate", KEY_OWN, .line = "it is unreachable: no network packet passes to or from it",

@@ -1,8 +1,8 @@
 /* kill: the process dies as with kill -9. The operating system closes its connections and keeps all written data. */
-#include "sim/run/dependencies.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/run/workers/dependencies.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key kill_keys[] = {
     {IN_FAULT, "kill", KEY_OWN, .line = "the process crashes (kill -9); all written data is kept", .tier = TIER_BASIC},

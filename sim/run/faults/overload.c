@@ -1,6 +1,6 @@
 /* overload: a producer publishes at a higher rate. Its next message is due already, so the change begins after it. */
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key overload_keys[] = {
     {IN_FAULT, "overload", KEY_OWN,

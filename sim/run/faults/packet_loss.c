@@ -2,7 +2,7 @@
  * `network.loss` and of other faults. TCP retransmits, so frames arrive late but are never lost or reordered. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key packet_loss_keys[] = {
     {IN_FAULT, "packet-loss", KEY_SHARE, FAULT_FIELD(loss_ppm), .max = 990000,

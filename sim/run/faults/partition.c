@@ -1,7 +1,7 @@
 /* partition: no packet passes between groups. Nodes and clients outside the groups reach all. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key partition_keys[] = {
     {IN_FAULT, "partition", KEY_OWN,

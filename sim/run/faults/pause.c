@@ -1,10 +1,10 @@
 /* pause: the process stops and later continues, as with SIGSTOP, a long garbage collection or a VM migration. Its
  * connections stay open. */
-#include "sim/run/dependencies.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
-#include "sim/world/shape_pipeline.h"
+#include "sim/run/workers/dependencies.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/world/shape/shape_pipeline.h"
 
 static const struct key pause_keys[] = {
     {IN_FAULT, "pause", KEY_OWN,

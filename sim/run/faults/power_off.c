@@ -1,7 +1,7 @@
 /* power-off: the machine dies. Its connections fall silent, so only detectors notice it. Unsynced data can be lost. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key power_off_keys[] = {
     {IN_FAULT, "power-off", KEY_OWN,

@@ -2,7 +2,7 @@
 #include "models/base/units.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key rolling_restart_keys[] = {
     {IN_FAULT, "rolling-restart", KEY_OWN,

@@ -1,7 +1,7 @@
 /* slow-cpu: messages take longer at a node, and the work on messages at a consumer. Work that has begun keeps its
  * length. */
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key slow_cpu_keys[] = {
     {IN_FAULT, "slow-cpu", KEY_OWN,

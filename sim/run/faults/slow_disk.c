@@ -1,7 +1,7 @@
 /* slow-disk: writes and fsyncs of a node take longer. If it begins or ends during one, the rest
  * continues at the new speed. */
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key slow_disk_keys[] = {
     {IN_FAULT, "slow-disk", KEY_OWN, .line = "the disk is slower"},

@@ -1,7 +1,7 @@
 /* stall: a consumer keeps its messages without processing them. It still answers heartbeats. */
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key stall_keys[] = {
     {IN_FAULT, "stall", KEY_OWN, .line = "a consumer hangs or is stuck: it keeps its messages without processing them",

@@ -6,7 +6,7 @@
 #include "models/base/units.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 #define STOP_POLL_NS NS_PER_MS
 #define STOP_PATIENCE_NS (10 * NS_PER_S)

@@ -3,7 +3,7 @@
  * with this, so the fault spares the others. `crashq serve` routes these messages itself, so the callbacks here are
  * empty. */
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static const struct key unbind_keys[] = {
     {IN_FAULT, "unbind", KEY_OWN,

@@ -6,8 +6,8 @@
  * end answers the next packet with a reset. At the node, a packet passes the same stations as any other frame. */
 #include "models/contract/observed_nodes.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/run/guest_state.h"
-#include "sim/world/silent_reset.h"
+#include "sim/run/guest/guest_state.h"
+#include "sim/world/parts/silent_reset.h"
 
 #define WIRES_IDENTITY UINT64_C(0x7769726573) /* separates these random numbers from others of the lane */
 

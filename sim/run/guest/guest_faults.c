@@ -4,7 +4,7 @@
  * The simulator only keeps the schedule of the guest's processes. Its host follows the history: it signals them when a
  * fault begins or ends, reports GUEST_DOWN when they are gone, and starts them at EVENT_RESTARTED. */
 #include "sim/run/faults.h"
-#include "sim/run/guest_state.h"
+#include "sim/run/guest/guest_state.h"
 
 /* ---- events ---- */
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "models/contract/declaration.h"
-#include "sim/run/guest_state.h"
+#include "sim/run/guest/guest_state.h"
 
 #define WIRES_BYTES (UINT64_C(1) << 34) /* committed when it is first used */
 

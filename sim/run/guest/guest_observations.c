@@ -10,7 +10,7 @@
  *                         LOST only against the will of the client
  *   DELETED               `queue`, before the nodes report it */
 #include "models/contract/observed_clients.h"
-#include "sim/run/guest_state.h"
+#include "sim/run/guest/guest_state.h"
 
 #define CHANNEL_SHIFT 48
 #define NUMBER_MAX ((UINT64_C(1) << CHANNEL_SHIFT) - 1)

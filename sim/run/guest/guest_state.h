@@ -5,7 +5,7 @@
 
 #include "models/base/list.h"
 #include "models/base/omap.h"
-#include "sim/run/guest_connections.h"
+#include "sim/run/guest/guest_connections.h"
 #include "sim/run/real_time.h"
 
 enum { TO_CLIENT, TO_NODE }; /* as the ends of other connections */

@@ -1,6 +1,6 @@
 /* Simulates a load balancer such as HAProxy between the clients and the nodes. It checks the health of each node
  * periodically, and gives each new connection to a random healthy one (balancer.h). */
-#include "sim/run/balancer.h"
+#include "sim/run/network/balancer.h"
 
 #include "sim/run/simulator_state.h"
 

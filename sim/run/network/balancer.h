@@ -8,7 +8,7 @@
 #define CRASHQ_BALANCER_H
 
 #include "models/base/limits.h"
-#include "sim/run/event_queue.h"
+#include "sim/run/event_queue/event_queue.h"
 
 struct simulator;
 

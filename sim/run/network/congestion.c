@@ -1,6 +1,6 @@
 /* Computes the congestion window of a TCP sender (congestion.h). The constants are those of Linux's
  * net/ipv4/tcp_cubic.c. */
-#include "sim/run/congestion.h"
+#include "sim/run/network/congestion.h"
 
 #include "models/base/check.h"
 #include "models/base/units.h"

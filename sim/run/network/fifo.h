@@ -2,7 +2,7 @@
 #ifndef CRASHQ_FIFO_H
 #define CRASHQ_FIFO_H
 
-#include "sim/run/vector.h"
+#include "sim/run/event_queue/vector.h"
 
 struct fifo {
     struct vector items; /* vector_push() adds one */

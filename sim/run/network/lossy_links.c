@@ -1,5 +1,5 @@
 /* Carries frames through TCP on the connections that lose packets (lossy_links.h). */
-#include "sim/run/lossy_links.h"
+#include "sim/run/network/lossy_links.h"
 
 #include "models/base/check.h"
 #include "models/base/digest.h"

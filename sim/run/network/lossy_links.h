@@ -6,8 +6,8 @@
 #ifndef CRASHQ_LOSSY_LINKS_H
 #define CRASHQ_LOSSY_LINKS_H
 
-#include "sim/run/event_queue.h"
-#include "sim/run/tcp.h"
+#include "sim/run/event_queue/event_queue.h"
+#include "sim/run/network/tcp.h"
 
 struct simulator;
 

@@ -32,8 +32,8 @@
 #include "models/base/inlining.h"
 #include "models/base/units.h"
 #include "sim/run/clocks.h"
-#include "sim/world/client_setup.h"
-#include "sim/world/shape_zones.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_zones.h"
 
 #define PPM 1000000u
 

@@ -1,6 +1,6 @@
 /* Sends, acknowledges and retransmits the packets of one end of a TCP connection (tcp.h). The names in the comments are
  * those of Linux's net/ipv4. */
-#include "sim/run/tcp.h"
+#include "sim/run/network/tcp.h"
 
 #include "models/base/check.h"
 

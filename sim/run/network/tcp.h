@@ -1,6 +1,6 @@
 /* One end of a TCP connection, packet by packet, with the parts of Linux that decide when bytes arrive. It counts
  * bytes, and its user keeps their content. The simulator uses it on lossy links (lossy_links.c), and virtual time for
- * all connections between machines (real/supervisor/tcp_emulation.c).
+ * all connections between machines (real/supervisor/network/tcp_emulation.c).
  *
  * congestion window limits the packets in flight (congestion.h); the bytes that wait for it then share packets RACK a
  * segment is sent again when a later transmission is acknowledged (RFC 8985) tail loss probe after two round trips of
@@ -16,9 +16,9 @@
 #define CRASHQ_TCP_H
 
 #include "models/base/draw.h"
-#include "sim/run/congestion.h"
-#include "sim/run/fifo.h"
-#include "sim/run/tcp_timers.h"
+#include "sim/run/network/congestion.h"
+#include "sim/run/network/fifo.h"
+#include "sim/run/network/tcp_timers.h"
 
 #define TCP_SEGMENT_BYTES 1448 /* Ethernet, with timestamps */
 #define TCP_PATH_CUT_PPM 1000000

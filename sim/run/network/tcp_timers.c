@@ -1,5 +1,5 @@
 /* Computes when the timers of Linux's TCP fire (tcp_timers.h). */
-#include "sim/run/tcp_timers.h"
+#include "sim/run/network/tcp_timers.h"
 
 #define TIMEOUT_MAX_NS (120 * NS_PER_S) /* TCP_RTO_MAX */
 #define TIMEOUT_OPENING_NS NS_PER_S     /* TCP_TIMEOUT_INIT */

@@ -1,14 +1,14 @@
 /* Runs the slow self-checks of the setting `cluster.verify` during a simulation (verify.h). It checks the protocol
  * rules and the counters of the nodes, and compares clients with an independent model, their shadow. */
-#include "sim/run/verify.h"
+#include "sim/run/verify/verify.h"
 
 #include "models/base/block_size_cap.h"
 #include "models/base/host.h"
 #include "models/contract/observed_nodes.h"
-#include "sim/run/verify_client.h"
-#include "sim/world/invariant_check.h"
+#include "sim/run/verify/verify_client.h"
 #include "sim/world/part.h"
-#include "sim/world/replica_check.h"
+#include "sim/world/verify/invariant_check.h"
+#include "sim/world/verify/replica_check.h"
 
 /* A node is verified after at least so many steps, and after more of them the more memory it uses. */
 #define STEPS_BETWEEN_MIN 64u

@@ -1,6 +1,6 @@
 /* Checks that a simulated client connects, backs off and sets its timers as its settings demand. It compares each
  * output of the client with an independent model, the shadow (verify_client.h). */
-#include "sim/run/verify_client.h"
+#include "sim/run/verify/verify_client.h"
 
 #include "models/base/bits.h"
 #include "models/base/node_set.h"

@@ -10,7 +10,7 @@
 #define CRASHQ_VERIFY_CLIENT_H
 
 #include "models/client/client.h"
-#include "sim/run/vector.h"
+#include "sim/run/event_queue/vector.h"
 
 /* A CHECK with a sentence instead of its code. */
 #define DEMAND(fact, sentence) ((fact) ? (void)0 : check_failed(__FILE__, __LINE__, sentence))

@@ -3,7 +3,7 @@
 #include "models/base/digest.h"
 #include "models/contract/observed_clients.h"
 #include "models/contract/retries.h"
-#include "sim/run/verify_client.h"
+#include "sim/run/verify/verify_client.h"
 
 #define FORGOTTEN_AT_ONCE 1024u
 #define MESSAGE_UNITS 3

@@ -2,7 +2,7 @@
  * `cluster.verify`. It compares the producer with an independent model, the shadow (verify_client.h). */
 #include "models/base/units.h"
 #include "models/contract/observed_clients.h"
-#include "sim/run/verify_client.h"
+#include "sim/run/verify/verify_client.h"
 
 #define FORGOTTEN_AT_ONCE 1024u
 

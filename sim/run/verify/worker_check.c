@@ -1,12 +1,12 @@
 /* Describes each step of a worker or its publishers to the oracle of the workers. It is a behaviour only for the sake
  * of the hooks and the snapshots, and changes no event. */
-#include "sim/run/worker_check.h"
+#include "sim/run/verify/worker_check.h"
 
 #include "models/base/block_size_cap.h"
 #include "models/oracle/workers.h"
 #include "sim/run/simulator_state.h"
-#include "sim/world/invariant_check.h"
-#include "sim/world/shape_pipeline.h"
+#include "sim/world/shape/shape_pipeline.h"
+#include "sim/world/verify/invariant_check.h"
 
 struct worker_check {
     struct worker_step step; /* of the present action */

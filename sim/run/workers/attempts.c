@@ -15,7 +15,7 @@
 #include "models/contract/pipelines.h"
 #include "models/contract/retries.h"
 #include "sim/run/clocks.h"
-#include "sim/run/dependencies.h"
+#include "sim/run/workers/dependencies.h"
 #include "sim/scenario/job_settings.h"
 
 #define RETRIES_BYTES_MAX (UINT64_C(1) << 32)

@@ -6,7 +6,7 @@
  *
  * A draining worker gets no more deliveries, and exits when it has finished and acknowledged all its messages. A member
  * of a log's consumer group commits and leaves the group instead. */
-#include "sim/run/autoscaler.h"
+#include "sim/run/workers/autoscaler.h"
 
 #include "models/client/consumer_idle.h"
 #include "models/contract/observed_topics.h"

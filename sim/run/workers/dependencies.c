@@ -5,7 +5,7 @@
  * A rate limit is a token bucket in front of all that. Faults do not affect it.
  *
  * A call takes its time by the dependency's own clock, which stands still during a pause. */
-#include "sim/run/dependencies.h"
+#include "sim/run/workers/dependencies.h"
 
 #include "models/base/block_size_cap.h"
 #include "models/base/list.h"

@@ -1,7 +1,7 @@
 /* Reads CSV files of times as exact decimals: 0.001343 under `time_s` is 1,343,000 ns on every machine. Digits beyond
  * the nanosecond are rounded, because the values are measurements. Only regular files of limited size are read, because
  * a device may never end. */
-#include "sim/scenario/column.h"
+#include "sim/scenario/csv/column.h"
 
 #include <errno.h>
 #include <glib.h>
@@ -10,12 +10,12 @@
 #include <sys/stat.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/timestamp.h"
-#include "sim/scenario/paste_repair.h"
-#include "sim/scenario/rate_file.h"
-#include "sim/scenario/csv_cells.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/csv/timestamp.h"
+#include "sim/scenario/yaml/paste_repair.h"
+#include "sim/scenario/csv/rate_file.h"
+#include "sim/scenario/csv/csv_cells.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { SIZE_DECIMALS = 6, SIZE_ONE = 1000000 };
 

@@ -1,6 +1,6 @@
 /* Parses the rows and numbers of CSV files as spreadsheets of different countries save them, with a decimal point or a
  * decimal comma. */
-#include "sim/scenario/csv_cells.h"
+#include "sim/scenario/csv/csv_cells.h"
 
 #include <string.h>
 

@@ -1,11 +1,11 @@
 /* Rewrites a date as ISO 8601, which timestamp.c then checks and converts. */
-#include "sim/scenario/date_formats.h"
+#include "sim/scenario/csv/date_formats.h"
 
 #include <glib.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/scenario/timestamp.h"
+#include "sim/scenario/csv/timestamp.h"
 
 /* The position, from 1, of the name that begins with this word of at least three letters; 0: there is none. */
 static int name_find(const char *const *names, const char *word)

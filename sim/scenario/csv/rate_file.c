@@ -1,16 +1,16 @@
 /* Reads the CSV files that monitoring tools and spreadsheets export. Their headers have little in common, so columns
  * are recognised by their cells. The unit comes from `rate-unit`, the cell ("12 req/s") or the column name. */
-#include "sim/scenario/rate_file.h"
+#include "sim/scenario/csv/rate_file.h"
 
 #include <math.h>
 
 #include "models/base/rate_curve.h"
 #include "models/base/units.h"
-#include "sim/scenario/column.h"
-#include "sim/scenario/csv_cells.h"
-#include "sim/scenario/problem.h"
-#include "sim/scenario/rate_times.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/csv/column.h"
+#include "sim/scenario/csv/csv_cells.h"
+#include "sim/scenario/csv/rate_times.h"
+#include "sim/scenario/yaml/problem.h"
+#include "sim/scenario/yaml/value.h"
 
 #define NO_COLUMN G_MAXUINT
 #define GAP "^(nan|null|undefined|-)$"

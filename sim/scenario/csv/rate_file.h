@@ -5,7 +5,7 @@
 #include <glib.h>
 #include <stdbool.h>
 
-#include "sim/scenario/rate_unit.h"
+#include "sim/scenario/csv/rate_unit.h"
 
 struct rate_file {
     const char *directory, *name;

@@ -1,14 +1,14 @@
 /* A date such as 3/4/2026 has several readings, so the whole column is read in each order of day, month and year. The
  * curve needs only the distances between rows. The dates are ambiguous if two valid orders disagree on those. */
-#include "sim/scenario/rate_times.h"
+#include "sim/scenario/csv/rate_times.h"
 
 #include "models/base/units.h"
-#include "sim/scenario/csv_cells.h"
-#include "sim/scenario/date_formats.h"
-#include "sim/scenario/problem.h"
-#include "sim/scenario/rate_unit.h"
-#include "sim/scenario/timestamp.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/csv/csv_cells.h"
+#include "sim/scenario/csv/date_formats.h"
+#include "sim/scenario/csv/rate_unit.h"
+#include "sim/scenario/csv/timestamp.h"
+#include "sim/scenario/yaml/problem.h"
+#include "sim/scenario/yaml/value.h"
 
 int64_t offset_unit_ns(const char *name)
 {

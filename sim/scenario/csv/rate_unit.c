@@ -1,12 +1,12 @@
 /* A wrong unit changes the load by a large factor, so a name states a unit only if all of it has one of a few forms.
  * A part of a name, such as "min" or "k", never selects a unit. It only makes the user state one. */
-#include "sim/scenario/rate_unit.h"
+#include "sim/scenario/csv/rate_unit.h"
 
 #include <glib.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/problem.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/problem.h"
+#include "sim/scenario/yaml/value.h"
 
 #define FLAGS (G_REGEX_CASELESS | G_REGEX_RAW)
 #define PERIOD "(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?)"

@@ -1,10 +1,10 @@
 /* Parses timestamps into nanoseconds since 1970: dates of ISO 8601, such as 2026-03-01T10:00:00Z, and Unix times. */
-#include "sim/scenario/timestamp.h"
+#include "sim/scenario/csv/timestamp.h"
 
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/csv_cells.h"
+#include "sim/scenario/csv/csv_cells.h"
 
 enum { YEAR_MIN = 1971, YEAR_MAX = 2200, NS_DECIMALS = 9 };
 

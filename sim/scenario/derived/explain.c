@@ -5,7 +5,7 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/designs.h"
-#include "sim/scenario/detector_list.h"
+#include "sim/scenario/keys/detector_list.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/tables.h"

@@ -1,12 +1,12 @@
 /* See load_sample.h. */
-#include "sim/scenario/load_sample.h"
+#include "sim/scenario/derived/load_sample.h"
 
 #include <glib.h>
 #include <math.h>
 
 #include "models/base/rate_curve.h"
 #include "models/base/units.h"
-#include "sim/scenario/offered_load.h"
+#include "sim/scenario/derived/offered_load.h"
 #include "sim/scenario/tables.h"
 
 enum {

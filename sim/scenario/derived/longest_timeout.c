@@ -2,8 +2,8 @@
  * recognises timeouts by the names of their YAML keys, so a new one counts without a change here. */
 #include "models/base/units.h"
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/tree.h"
+#include "sim/scenario/yaml/value.h"
 
 static double wait_s(const struct tree_node *map, const char *key, const struct tree_node *value, bool hangs)
 {

@@ -1,5 +1,5 @@
 /* See offered_load.h. */
-#include "sim/scenario/offered_load.h"
+#include "sim/scenario/derived/offered_load.h"
 
 #include <glib.h>
 #include <math.h>

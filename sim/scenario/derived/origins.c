@@ -1,9 +1,9 @@
 /* Annotates each value of a scenario with its origin, for the option `--explain`. The origin is a line of the file, the
  * command line, a default, or a profile: the defaults of a real broker or client library. */
 #include "sim/scenario/load.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static char *origin_text(const struct tree_node *value)
 {

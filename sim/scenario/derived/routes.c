@@ -1,7 +1,7 @@
 /* The queues that the messages of a producer enter, found by trying the bindings (AMQP 0-9-1, 3.1.3).
  *
  * The judge and the measures expect the messages in these queues. The broker finds its queues in another way
- * (models/broker/exchange.c), so a mistake in one of the two breaks the property `routing`. */
+ * (models/broker/routing/exchange.c), so a mistake in one of the two breaks the property `routing`. */
 #include <string.h>
 
 #include "models/contract/contract.h"

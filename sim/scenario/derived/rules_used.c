@@ -1,7 +1,7 @@
 /* Lists the optional broker features (rules) that a scenario uses, such as TTLs or dead letters, as a bit mask, and
  * names them for messages. */
 #include "sim/scenario/loading.h"
-#include "sim/scenario/profile_limits.h"
+#include "sim/scenario/profiles/profile_limits.h"
 
 unsigned rules_of_queue(const struct scenario_queue *queue)
 {

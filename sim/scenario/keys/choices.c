@@ -1,5 +1,5 @@
 /* See choices.h. */
-#include "sim/scenario/choices.h"
+#include "sim/scenario/keys/choices.h"
 
 #define ELECTION "early-confirm unclean-election two-leaders other-loss"
 #define FAILED "messages.failed"

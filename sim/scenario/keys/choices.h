@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_CHOICES_H
 #define CRASHQ_SCENARIO_CHOICES_H
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 enum choice_role {
     CHOICE_GUARANTEE, /* up is the safe direction: going down gives up a guarantee, or discards work */

@@ -1,8 +1,8 @@
 /* Applies an override, such as `--set cluster.detector.timeout=5s`, to the right entry if a scenario's YAML lists
  * several failure detectors. The trees are not checked yet, so entries can be anything; load_cluster.c reports that. */
-#include "sim/scenario/detector_list.h"
+#include "sim/scenario/keys/detector_list.h"
 
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 static enum detector_kind map_kind(const struct tree_node *map)
 {

@@ -4,8 +4,8 @@
 #define CRASHQ_SCENARIO_DETECTOR_LIST_H
 
 #include "models/detector/detector.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* The position from 1 that a part of a path names; 0: it is no number. */
 guint detector_list_position(const char *part);

@@ -1,5 +1,5 @@
 /* See ignored.h. */
-#include "sim/scenario/ignored.h"
+#include "sim/scenario/keys/ignored.h"
 
 char *ignored_key(uint32_t line, uint32_t column, const char *message)
 {

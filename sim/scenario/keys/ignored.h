@@ -7,8 +7,8 @@
 #ifndef CRASHQ_SCENARIO_IGNORED_H
 #define CRASHQ_SCENARIO_IGNORED_H
 
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/yaml/line_edits.h"
 
 struct ignored {
     GHashTable *sources; /* the key of a note -> 1 + the source of its place; in the second pass, only the errors */

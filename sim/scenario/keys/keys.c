@@ -5,7 +5,7 @@
  * Failure detectors are the exception. With RabbitMQ's default timeout of 60 s, no detector would act in a run of a
  * minute. Clients therefore have 5 s, the shortest timeout that the RabbitMQ documentation recommends, because with
  * shorter ones late heartbeats break connections. Nodes share a rack and have 2 s. */
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 #include <stddef.h>
 #include <string.h>
@@ -169,7 +169,7 @@ const struct key keys[] = {
     {IN_SCENARIO, "expect", KEY_NAMED, .inner = IN_EXPECT, .line = "{harm: none}, or conditions such as {lost: 0}",
      .not_drawn = "the promised properties judge a drawn scenario", .tier = TIER_BASIC, APART},
     {IN_SCENARIO, "check", KEY_MAP, FIELD(scenario, check), .inner = IN_CHECK, .optional = true,
-     .line = "bounds of 'crashq check'", .range = "-" /* see commands/lab/search/generate_checks.c */, APART},
+     .line = "bounds of 'crashq check'", .range = "-" /* see commands/lab/search/swarm/generate_checks.c */, APART},
     {IN_SCENARIO, "broker", KEY_MAP, .inner = IN_BROKER, .optional = true,
      .line = "a real broker that runs in virtual time, instead of the simulator",
      .not_drawn = "a swarm tests the simulated broker", APART},

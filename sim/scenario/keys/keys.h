@@ -107,8 +107,8 @@ struct key {
     const char *line;
     enum key_tier tier;
     enum key_treatment checked;
-    /* The values that `hunt --swarm` draws (commands/lab/search/value_range.h). NAMED, LIST: the number of entries.
-     * NULL: they follow from the shape and the default. */
+    /* The values that `hunt --swarm` draws (commands/lab/search/swarm/value_range.h). NAMED, LIST: the number of
+     * entries. NULL: they follow from the shape and the default. */
     const char *range;
     const char *not_drawn; /* why the swarm leaves out this key and those below it; NULL: it takes part */
 };

@@ -1,6 +1,6 @@
 /* The table of scale_rules.h. Partitions, workers and slots become fewer. The nodes stay, so their work per message is
  * stretched, and their bandwidths and capacities shrink. Timeouts, faults and the size of a message never change. */
-#include "sim/scenario/scale_rules.h"
+#include "sim/scenario/keys/scale_rules.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_SCENARIO_SCALE_RULES_H
 #define CRASHQ_SCENARIO_SCALE_RULES_H
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 enum scale_action {
     SCALE_KEEP,     /* the value stays; the keys below it have their own rules */

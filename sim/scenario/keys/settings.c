@@ -1,12 +1,12 @@
 /* See settings.h. */
-#include "sim/scenario/settings.h"
+#include "sim/scenario/keys/settings.h"
 
 #include <math.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static void setting_clear(void *setting)
 {

@@ -2,8 +2,8 @@
 #ifndef CRASHQ_SCENARIO_SETTINGS_H
 #define CRASHQ_SCENARIO_SETTINGS_H
 
-#include "sim/scenario/keys.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/tree.h"
 
 struct setting {
     const struct key *key;

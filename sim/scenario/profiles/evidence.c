@@ -1,14 +1,14 @@
 /* Words the line of a report that tells how far a simulated result applies to a real broker. The scenario may match
  * measurements of that broker (recordings), only use defaults from its source code (a profile), or do neither. A doubt
  * names a figure that may differ on the real broker. */
-#include "sim/scenario/evidence.h"
+#include "sim/scenario/profiles/evidence.h"
 
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/profile_limits.h"
-#include "sim/scenario/recordings.h"
-#include "sim/scenario/situations.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/profiles/profile_limits.h"
+#include "sim/scenario/profiles/recordings.h"
+#include "sim/scenario/profiles/situations.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define ALL_FIGURES "outages and counts of messages"
 #define QUEUES_COMPARED_MAX 64 /* far more than a recording has, so further queues cannot change the first word */

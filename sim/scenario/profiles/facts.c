@@ -1,18 +1,18 @@
 /* Flattens one queue of a scenario, with its clients, cluster and faults, into facts: pairs such as
  * "consumers.*.prefetch = 30". recordings.c compares them with the facts of experiments on real brokers, to tell
  * whether a measurement supports a simulated result. */
-#include "sim/scenario/facts.h"
+#include "sim/scenario/profiles/facts.h"
 
 #include <string.h>
 
 #include "models/base/bits.h"
 #include "models/base/units.h"
 #include "sim/scenario/in_sync.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/situations.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/profiles/situations.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define FAULTS_NAMED_MAX 6 /* of more faults, only the number is a fact */
 

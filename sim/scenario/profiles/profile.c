@@ -1,6 +1,6 @@
 /* Finds a profile by its name or by a broker's version. A profile is a table of the default settings of a real broker,
  * which a scenario selects with a line such as `profile: kafka` (profile.h). */
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #include <glib.h>
 

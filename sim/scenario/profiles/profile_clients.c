@@ -3,7 +3,7 @@
  * and sends unconfirmed messages again. The heartbeat timeout is in the profile of the broker, which proposes it. */
 #include <stddef.h>
 
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #define FOR_BOTH (FOR_PRODUCERS | FOR_CONSUMERS)
 

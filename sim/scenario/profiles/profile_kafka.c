@@ -3,7 +3,7 @@
  *
  * The controller ignores closed connections. It fences a broker 9 s after its last heartbeat, and only then replaces
  * it as a leader and removes it from the in-sync sets. */
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #define FENCING "ReplicationControlManager.java: handleBrokerFenced"
 

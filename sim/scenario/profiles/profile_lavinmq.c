@@ -1,7 +1,7 @@
 /* Lists the settings that make the simulated broker behave like LavinMQ (`profile: lavinmq`). Each row has a scenario
  * key, its value, and its origin; a gap is a behaviour that crashq does not simulate. A cluster replicates all queues.
  * Its leader holds a lease of etcd for 10 s, and renews it after a third. */
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 #define LEASE "etcd.cr: lease_grant; etcd/lease.cr: keepalive_loop"
 

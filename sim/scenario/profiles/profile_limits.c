@@ -1,5 +1,5 @@
 /* See profile_limits.h. Unless a comment names a version, a source is that of each profile in the row. */
-#include "sim/scenario/profile_limits.h"
+#include "sim/scenario/profiles/profile_limits.h"
 
 #include "models/base/units.h"
 

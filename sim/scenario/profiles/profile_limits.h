@@ -5,7 +5,7 @@
 #define CRASHQ_SCENARIO_PROFILE_LIMITS_H
 
 #include "sim/scenario/designs.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 /* ---- designs and rules ---- */
 

@@ -1,7 +1,7 @@
 /* Lists the settings that make the simulated broker behave like NATS JetStream (`profile: nats`). Each row has a
  * scenario key, its value, and its origin. A queue is a stream in files with one durable consumer. A row without a
  * version was read in 2.9.10 and 2.15.3. */
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 enum { V2_9 = 1, CURRENT = 2 };
 

@@ -4,7 +4,7 @@
  *   RabbitMQ  3.10.8  3.13.7  4.2.5   4.3.5
  *   ra        2.2.0   2.13.5  2.17.2  3.1.10
  *   aten      0.5.8   0.6.0   0.6.0   0.6.0 */
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 enum { V3_10 = 1, V3_13 = 2, V4_2 = 4, V4_3 = 8, V3 = V3_10 | V3_13, V4 = V4_2 | V4_3 };
 

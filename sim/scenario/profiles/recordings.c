@@ -10,17 +10,17 @@
  * A difference between a recording and its prediction casts doubt on each case with the same mechanism, unless a
  * recording without that difference is nearer to the case, and further from it in no fact. The mechanism is the same if
  * the case has each fault of the recording, and for a difference in delivery also its overloaded consumers. */
-#include "sim/scenario/recordings.h"
+#include "sim/scenario/profiles/recordings.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "sim/scenario/distribution.h"
-#include "sim/scenario/situations.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/profiles/situations.h"
+#include "sim/scenario/yaml/distribution.h"
+#include "sim/scenario/yaml/value.h"
 
 const struct recorded_case recorded_cases[] = {
-#include "sim/scenario/recorded_cases.inc"
+#include "sim/scenario/profiles/recorded_cases.inc"
     {0},
 };
 

@@ -6,7 +6,7 @@
 #ifndef CRASHQ_SCENARIO_RECORDINGS_H
 #define CRASHQ_SCENARIO_RECORDINGS_H
 
-#include "sim/scenario/facts.h"
+#include "sim/scenario/profiles/facts.h"
 
 #define RECORDED_DIFFERENCES_MAX 10
 

@@ -1,16 +1,16 @@
 /* Translates a scenario's key and value into the setting of a real broker, so that a report can tell an operator which
  * setting to change. For example, `cluster.client-detector.timeout: 10s` becomes RabbitMQ's `heartbeat = 10`. The
  * settings are listed in profile_limits.c. */
-#include "sim/scenario/setting_names.h"
+#include "sim/scenario/profiles/setting_names.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/tree.h"
+#include "sim/scenario/yaml/value.h"
 
 #define NO_VALUE " has no value for " /* between a real setting and a value that it cannot have */
 

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_SETTING_NAMES_H
 #define CRASHQ_SCENARIO_SETTING_NAMES_H
 
-#include "sim/scenario/profile_limits.h"
+#include "sim/scenario/profiles/profile_limits.h"
 #include "sim/scenario/scenario.h"
 
 /* For "cluster.client-detector.timeout" and "10s": "heartbeat = 10 (rabbitmq.conf and the client, seconds)". NULL: the

@@ -1,6 +1,6 @@
 /* Predicts from a scenario's settings which situations can arise in it, such as a failed consumer or a growing backlog.
  * A report uses them to warn where the real broker has a behaviour that crashq does not simulate. */
-#include "sim/scenario/situations.h"
+#include "sim/scenario/profiles/situations.h"
 
 #include <glib.h>
 
@@ -10,7 +10,7 @@
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/job_settings.h"
 #include "sim/scenario/logs.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 #include "sim/scenario/zones.h"
 
 #define LARGE_MESSAGE_BYTES 999000

@@ -4,15 +4,15 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "sim/scenario/column.h"
-#include "sim/scenario/distribution.h"
-#include "sim/scenario/key_advice.h"
-#include "sim/scenario/line_edits.h"
-#include "sim/scenario/load_model_program.h"
+#include "sim/scenario/csv/column.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/sections/load_model_program.h"
+#include "sim/scenario/suggestions/key_advice.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/distribution.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/value.h"
 
 bool bind_is_map(struct loading *loading, const struct tree_node *node, const char *name)
 {

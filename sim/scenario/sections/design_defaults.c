@@ -4,8 +4,8 @@
 #include "sim/scenario/designs.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { JOBS_PER_CLAIM = 20 };
 

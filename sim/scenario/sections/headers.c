@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sim/scenario/loading.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 static void match_read(struct loading *loading, const struct tree_node *node, struct scenario_headers *headers)
 {

@@ -5,7 +5,7 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/real_keys.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 bool broker_is_built_in(const char *name)
 {

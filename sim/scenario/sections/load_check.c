@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "models/oracle/oracle.h"
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/path.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/value.h"
 
 static void property_read(struct loading *loading, const struct tree_node *node, struct property_set *properties)
 {

@@ -4,14 +4,14 @@
 
 #include "models/contract/contract.h"
 #include "sim/scenario/changing_load.h"
-#include "sim/scenario/column.h"
+#include "sim/scenario/csv/column.h"
+#include "sim/scenario/csv/rate_file.h"
 #include "sim/scenario/job_settings.h"
-#include "sim/scenario/key_advice.h"
-#include "sim/scenario/load_jobs.h"
-#include "sim/scenario/load_pipeline.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/rate_file.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/sections/load_jobs.h"
+#include "sim/scenario/sections/load_pipeline.h"
+#include "sim/scenario/suggestions/key_advice.h"
+#include "sim/scenario/yaml/value.h"
 
 static void lacks(struct loading *loading, enum key_place place, const struct tree_node *name,
                   const struct tree_node *node, const char *what)

@@ -1,10 +1,10 @@
 /* cluster: reads the nodes, given as a count (n1, n2, ...) or as a list of names, and one or several detectors, whose
  * keys must match their kind. */
-#include "sim/scenario/key_advice.h"
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/suggestions/key_advice.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/value.h"
 
 static void node_add(struct loading *loading, const char *name, struct place at)
 {

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "models/contract/contract.h"
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/yaml/line_edits.h"
 
 static_assert(SCENARIO_NO_EXCHANGE == UINT32_MAX, "a missing name gives 0 - 1");
 

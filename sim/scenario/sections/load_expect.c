@@ -5,20 +5,20 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/scenario/formats.h"
-#include "sim/scenario/key_advice.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/line_edits.h"
-#include "sim/scenario/load_jobs.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/loss_chance.h"
 #include "sim/scenario/measure.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/path_patterns.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/sections/load_jobs.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/suggestions/key_advice.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/value.h"
 
 /* ---- conditions: `200ms`, `< 200ms`, `2..3`, `2 +- 1%`, `more than 0`, `at least 99.9%` ----
  *

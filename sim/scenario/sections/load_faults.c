@@ -6,11 +6,11 @@
 
 #include "models/base/bits.h"
 #include "models/base/units.h"
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/partition_groups.h"
+#include "sim/scenario/sections/partition_groups.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/value.h"
 #include "sim/scenario/zones.h"
 
 /* Reports `key` if the key that it needs is missing. */

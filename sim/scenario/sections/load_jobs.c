@@ -1,11 +1,11 @@
 /* Loads `dependencies`, a producer's `job`, and a consumer's `calls`, `job-timeout` and `job-retry`. */
-#include "sim/scenario/load_jobs.h"
+#include "sim/scenario/sections/load_jobs.h"
 
 #include "models/base/units.h"
 #include "sim/scenario/consumer_type.h"
-#include "sim/scenario/ignored.h"
 #include "sim/scenario/job_settings.h"
-#include "sim/scenario/line_edits.h"
+#include "sim/scenario/keys/ignored.h"
+#include "sim/scenario/yaml/line_edits.h"
 
 #define NO_DEPENDENCY "none"
 

@@ -4,11 +4,11 @@
  * Partition p has the replicas of the named queue, moved on by p nodes. A group is like a partition of Kafka's
  * __consumer_offsets: it has `offset-replicas`, and its first leader is the last broker. */
 #include "models/base/units.h"
-#include "sim/scenario/ignored.h"
-#include "sim/scenario/load_zones.h"
+#include "sim/scenario/keys/ignored.h"
 #include "sim/scenario/logs.h"
-#include "sim/scenario/setting_names.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/profiles/setting_names.h"
+#include "sim/scenario/sections/load_zones.h"
+#include "sim/scenario/yaml/value.h"
 
 #define GROUP_LAG_NS (30 * NS_PER_S) /* replica.lag.time.max.ms, if its log has no replicas that would set it */
 #define GROUP_UNNAMED "group"

@@ -2,8 +2,8 @@
  * consumers, or fix the settings of the queues as in a replicated journal: all nodes keep all lines, and a majority has
  * each line on disk before its confirm. */
 #include "models/contract/contract.h"
-#include "sim/scenario/load_model_program.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/sections/load_model_program.h"
 #include "sim/scenario/tables.h"
 
 static const struct {

@@ -1,13 +1,13 @@
 /* Compares a scenario with the declaration of a model that is another program (models/contract/program.h), and reads
  * the key `model-settings`. A program would ignore the settings that it never hears of, and seem to pass their test. So
  * only the keys listed here may differ from their defaults. */
-#include "sim/scenario/load_model_program.h"
+#include "sim/scenario/sections/load_model_program.h"
 
 #include <math.h>
 #include <string.h>
 
 #include "sim/scenario/tables.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 #define OF_CLIENTS "count queue connect zone connect-timeout tcp-timeout heartbeat-timers heartbeat-timeout retry "
 

@@ -1,12 +1,12 @@
 /* Loads the consumer keys for pipelines and deduplication stores: `publish-to`, `publisher`, `ack: first` and
  * `dedupe.shared`. */
-#include "sim/scenario/load_pipeline.h"
+#include "sim/scenario/sections/load_pipeline.h"
 
 #include <math.h>
 
 #include "models/base/units.h"
+#include "sim/scenario/derived/offered_load.h"
 #include "sim/scenario/job_settings.h"
-#include "sim/scenario/offered_load.h"
 #include "sim/scenario/pipeline.h"
 
 enum { STAGES_MAX = 100, STAGE_NAME_MAX_BYTES = 24, COPIES_MAX = 1000000 };

@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "models/base/check.h"
-#include "sim/scenario/detector_list.h"
+#include "sim/scenario/keys/detector_list.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/profile_limits.h"
+#include "sim/scenario/profiles/profile_limits.h"
 
 struct choice {
     const struct profile *profile; /* NULL: none */

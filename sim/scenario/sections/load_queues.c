@@ -7,13 +7,13 @@
 #include "models/base/units.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/designs.h"
-#include "sim/scenario/load_zones.h"
-#include "sim/scenario/key_advice.h"
-#include "sim/scenario/line_edits.h"
+#include "sim/scenario/sections/load_zones.h"
+#include "sim/scenario/suggestions/key_advice.h"
+#include "sim/scenario/yaml/line_edits.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/profile_limits.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
+#include "sim/scenario/profiles/profile_limits.h"
+#include "sim/scenario/yaml/value.h"
 
 const char *const confirm_after_passive = "primary|one|all", *const confirm_after_active = "one|majority|all";
 const char *const election_keys_of_quorum[] = {"timeout", "on-refusal", "pre-vote", "votes",

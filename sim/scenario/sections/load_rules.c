@@ -2,11 +2,11 @@
  * and the limits for memory and disk alarms. */
 #include <string.h>
 
-#include "sim/scenario/load_pipeline.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/sections/load_pipeline.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 #define PRIORITIES_FAIR UINT32_MAX
 

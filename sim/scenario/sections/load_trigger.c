@@ -1,8 +1,8 @@
 /* when: the event that a fault waits for, such as {event: fsync-started, of: n1, nth: 3}. The names are those of
  * `crashq list events` (sim/world/event.h). */
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/tables.h"
+#include "sim/scenario/yaml/line_edits.h"
 
 /* "published, appended, ... or in-sync". The caller frees it. */
 static char *events_text(bool served)

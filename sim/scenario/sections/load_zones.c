@@ -1,9 +1,9 @@
 /* Reads `cluster.zones`, `network.between-zones`, and the `zone` of each client group. */
-#include "sim/scenario/load_zones.h"
+#include "sim/scenario/sections/load_zones.h"
 
 #include <string.h>
 
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 #define ZONES_EXAMPLE "{a: [n1], b: [n2], c: [n3]}"
 

@@ -1,8 +1,8 @@
 /* See partition_groups.h. */
-#include "sim/scenario/partition_groups.h"
+#include "sim/scenario/sections/partition_groups.h"
 
 #include "models/base/bits.h"
-#include "sim/scenario/ignored.h"
+#include "sim/scenario/keys/ignored.h"
 
 /* The nodes that a group names. Sets *ret_follows for a role, a zone or `all`, which follow the size of the cluster. */
 static node_set group_nodes(const struct scenario_group *group, bool *ret_follows)

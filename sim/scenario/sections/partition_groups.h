@@ -4,7 +4,7 @@
 #define CRASHQ_SCENARIO_PARTITION_GROUPS_H
 
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* By any of its partitions. */
 node_set scenario_nodes_left_out(const struct scenario *scenario);

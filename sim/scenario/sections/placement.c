@@ -1,7 +1,7 @@
 /* Places the replicas of a queue. The brokers form a ring that alternates between the zones. Starting at the leader,
  * each replica goes to the next free broker whose zone has the fewest replicas so far. Without zones, this gives
  * consecutive nodes. */
-#include "sim/scenario/load_zones.h"
+#include "sim/scenario/sections/load_zones.h"
 
 static node_set nodes_in_same_zone(const struct scenario *scenario, uint32_t node)
 {

@@ -5,11 +5,11 @@
 
 #include "models/base/bits.h"
 #include "models/contract/contract.h"
-#include "sim/scenario/line_edits.h"
-#include "sim/scenario/load_jobs.h"
-#include "sim/scenario/load_zones.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/sections/load_jobs.h"
+#include "sim/scenario/sections/load_zones.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/value.h"
 
 /* Whether the rest of a selector is the name of a queue: after `ROLE of`, or after `queue` in a trigger. */
 static bool queue_follows(const GPtrArray *words)

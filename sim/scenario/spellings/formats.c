@@ -2,16 +2,16 @@
  *
  * Files of formats 1 and 2 do not state their format, and some defaults differ between them. A key that only format 1
  * had identifies that format. Its defaults are then written into the tree, so the file keeps its meaning. */
-#include "sim/scenario/formats.h"
+#include "sim/scenario/spellings/formats.h"
 
 #include <string.h>
 
-#include "sim/scenario/path.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/spellings/spellings.h"
 #include "sim/scenario/version.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static const struct renamed_key {
     enum key_place place;

@@ -3,8 +3,8 @@
 #ifndef CRASHQ_SCENARIO_FORMATS_H
 #define CRASHQ_SCENARIO_FORMATS_H
 
-#include "sim/scenario/keys.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/tree.h"
 
 enum { FORMAT_NARROW = 3 }; /* the last one in which a short name in `expect` was one measure */
 #define EXPECT_OFF "off"    /* the condition that removes an expectation */

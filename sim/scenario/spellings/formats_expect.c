@@ -3,10 +3,10 @@
  * states both in the current format, so it can be stored again. */
 #include <string.h>
 
-#include "sim/scenario/formats.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/measure.h"
+#include "sim/scenario/spellings/formats.h"
 
 static struct tree_node *map_under(const struct tree_node *map, const char *key)
 {

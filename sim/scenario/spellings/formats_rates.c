@@ -2,9 +2,9 @@
  * later ones reject such a file. The translation states the guess as `rate-unit`, so the load stays the same. */
 #include "models/base/rate_curve.h"
 #include "models/base/units.h"
-#include "sim/scenario/formats.h"
-#include "sim/scenario/rate_file.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/csv/rate_file.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/yaml/value.h"
 
 #define PER "(/ ?|per[ _-]?)"
 #define COUNT "NumberOf|^(sum|messages|requests|jobs)$|count$"

@@ -1,13 +1,13 @@
 /* Converts the keys and keywords of a scenario to lower case, so that `Ack: Auto` means `ack: auto`. The table of keys
  * tells where a text is a keyword, and where it is a user's name, which keeps its case. An unknown key stays as it was
  * typed, with all below it. Values that mix both, such as `leader of Orders`, are left to their readers. */
-#include "sim/scenario/letter_case.h"
+#include "sim/scenario/spellings/letter_case.h"
 
 #include <string.h>
 
-#include "sim/scenario/keys.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/rate_file.h"
+#include "sim/scenario/csv/rate_file.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/path.h"
 
 enum { SYMBOL_LETTERS_MAX = 3 };
 

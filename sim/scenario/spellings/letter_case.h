@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_LETTER_CASE_H
 #define CRASHQ_SCENARIO_LETTER_CASE_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* A key that differs from another one only in its case is a problem, and is removed. */
 void case_fold_scenario(struct tree_node *root, struct problems *problems);

@@ -1,11 +1,11 @@
 /* Renames keys: the first step of spellings.h. */
-#include "sim/scenario/spellings.h"
+#include "sim/scenario/spellings/spellings.h"
 
-#include "sim/scenario/formats.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/spellings/formats.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* The rows of faults come last. */
 const struct spelling spellings[] = {

@@ -7,8 +7,8 @@
 #ifndef CRASHQ_SCENARIO_SPELLINGS_H
 #define CRASHQ_SCENARIO_SPELLINGS_H
 
-#include "sim/scenario/keys.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/tree.h"
 
 struct loading;
 

@@ -4,11 +4,11 @@
  * lasts until the first later ending that names it. If that leaves any doubt, the ending is an error. */
 #include <string.h>
 
-#include "sim/scenario/distribution.h"
-#include "sim/scenario/ignored.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/ignored.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/yaml/distribution.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
 
 #define NO_TIME INT64_C(-1)
 #define OWN_LENGTH "remove this entry, and give each fault its own 'for' or 'restart'"

@@ -1,7 +1,7 @@
 /* Resolves guessed values, such as `replication: raft` or `dedupe: true`: a part of the second step of spellings.h. */
 #include <string.h>
 
-#include "sim/scenario/spellings.h"
+#include "sim/scenario/spellings/spellings.h"
 
 #define NAME "[A-Za-z][A-Za-z0-9_-]*"
 #define NUMBER "[0-9]+(\\.[0-9]+)?"

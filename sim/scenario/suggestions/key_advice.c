@@ -1,18 +1,18 @@
 /* See key_advice.h. */
-#include "sim/scenario/key_advice.h"
+#include "sim/scenario/suggestions/key_advice.h"
 
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/key_examples.h"
-#include "sim/scenario/key_names.h"
-#include "sim/scenario/key_search.h"
-#include "sim/scenario/line_edits.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/suggestions/key_examples.h"
+#include "sim/scenario/suggestions/key_names.h"
+#include "sim/scenario/suggestions/key_search.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static bool duration_under(const struct tree_node *map, const char *key, int64_t *ret_ns)
 {

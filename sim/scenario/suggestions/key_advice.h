@@ -3,8 +3,8 @@
 #ifndef CRASHQ_SCENARIO_KEY_ADVICE_H
 #define CRASHQ_SCENARIO_KEY_ADVICE_H
 
-#include "sim/scenario/keys.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* Reports an unknown key, with the keys that it may stand for. */
 void unknown_name_report(struct problems *problems, struct place at, enum key_place place, const char *name);

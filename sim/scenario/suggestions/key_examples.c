@@ -1,11 +1,11 @@
 /* See key_examples.h. A nested key's example includes its parent's example if it may need the keys in it. Most values
  * are derived from the key's type and default, and the table lists the exceptions. */
-#include "sim/scenario/key_examples.h"
+#include "sim/scenario/suggestions/key_examples.h"
 
 #include <string.h>
 
 #include "sim/scenario/tables.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define NODE "node|broker|server|connect-to"
 #define NOT_WRITTEN ""

@@ -4,7 +4,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* The format of a line to paste. */
 #define PASTE(where, line) "      " where " | " line "\n"

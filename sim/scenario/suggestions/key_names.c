@@ -1,13 +1,13 @@
 /* Looks up the definition of a scenario's YAML key by its name and its section (place). For a misspelt key in a file or
  * in --set, it suggests the nearest valid name, and for any other unknown key those that a search finds. */
-#include "sim/scenario/key_names.h"
+#include "sim/scenario/suggestions/key_names.h"
 
 #include <string.h>
 
-#include "sim/scenario/key_search.h"
-#include "sim/scenario/spellings.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/suggestions/key_search.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/term_suggestions.h"
 
 /* ---- keys by name ---- */
 

@@ -4,7 +4,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* The keys of a place as `const struct key *`, with those of all kinds of faults, each name once. The caller frees the
  * array. */

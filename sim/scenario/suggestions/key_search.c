@@ -1,14 +1,14 @@
 /* See key_search.h. */
-#include "sim/scenario/key_search.h"
+#include "sim/scenario/suggestions/key_search.h"
 
 #include <string.h>
 
-#include "sim/scenario/key_examples.h"
-#include "sim/scenario/key_names.h"
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/suggestions/key_examples.h"
+#include "sim/scenario/suggestions/key_names.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
+#include "sim/scenario/suggestions/word_search.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/word_search.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 #define WEIGHT_BASIC 1.3
 #define WEIGHT_NESTED 0.9 /* the example of its parent usually shows it */

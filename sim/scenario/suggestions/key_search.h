@@ -6,7 +6,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 enum { HITS_IN_ERROR = 3 };
 

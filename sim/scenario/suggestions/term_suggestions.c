@@ -1,11 +1,11 @@
 /* Adds advice to the error for a word that a search of the keys (key_search.h) cannot answer: crashq lacks the feature,
  * the value has to change too, or a key with a similar name means something else. */
-#include "sim/scenario/term_suggestions.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
 
 #include <glib.h>
 
-#include "sim/scenario/key_examples.h"
-#include "sim/scenario/key_names.h"
+#include "sim/scenario/suggestions/key_examples.h"
+#include "sim/scenario/suggestions/key_names.h"
 
 static const struct {
     enum key_place place; /* KEY_PLACES: any */

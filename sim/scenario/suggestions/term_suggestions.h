@@ -4,7 +4,7 @@
 #ifndef CRASHQ_SCENARIO_TERM_SUGGESTIONS_H
 #define CRASHQ_SCENARIO_TERM_SUGGESTIONS_H
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 const char *other_key_advice(enum key_place place, const char *name);
 /* The key that has this among its other names (key_examples.h), or NULL. */

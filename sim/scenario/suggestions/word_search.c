@@ -1,6 +1,6 @@
 /* See word_search.h. A rare word counts more than a common one, and a word in a name more than one in a description.
  * Several words also count as a phrase. */
-#include "sim/scenario/word_search.h"
+#include "sim/scenario/suggestions/word_search.h"
 
 #include <stdbool.h>
 #include <string.h>

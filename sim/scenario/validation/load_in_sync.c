@@ -1,9 +1,9 @@
 /* Reports an error if a scenario sets a key of Kafka's replication, such as `fencing`, where it cannot have an effect.
  * The defaults of a real broker (a profile) raise no error: they apply where they can. */
 #include "sim/scenario/in_sync.h"
-#include "sim/scenario/load_pipeline.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/sections/load_pipeline.h"
 
 /* NULL: it is missing, or a profile has supplied it. */
 static const struct tree_node *written(const struct tree_node *map, const char *key)

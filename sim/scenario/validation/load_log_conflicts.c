@@ -4,9 +4,9 @@
  * Scenarios of `profile: kafka` were written when a topic was a queue, and may use these settings. There the queue
  * stays a queue, with a note, unless it says `kind: log` itself. So it does for the default of a `client`. */
 #include "sim/scenario/job_settings.h"
-#include "sim/scenario/load_pipeline.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/sections/load_pipeline.h"
 
 #define NO_REJECTIONS "a member of a group can only go on, so it cannot reject a message without 'job-retry'"
 #define NO_ALARMS "Kafka has no alarms that block publishers"

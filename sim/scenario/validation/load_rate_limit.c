@@ -2,7 +2,7 @@
  * wrong unit, such as 1ns for 1s. A fast repetition is allowed for a short time. */
 #include "models/base/units.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 enum {
     FAULT_INTERVAL_MIN_NS = 10000,

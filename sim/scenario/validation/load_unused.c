@@ -7,11 +7,11 @@
 #include "models/base/units.h"
 #include "models/contract/contract.h"
 #include "sim/scenario/active_rejections.h"
-#include "sim/scenario/ignored.h"
 #include "sim/scenario/in_sync.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/usage.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/ignored.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/validation/usage.h"
+#include "sim/scenario/yaml/value.h"
 
 static bool takes_all(const struct usage *usage, uint32_t consumer)
 {

@@ -1,7 +1,7 @@
 /* Lists the settings that only the simulator implements. */
-#include "sim/scenario/simulator_only.h"
+#include "sim/scenario/validation/simulator_only.h"
 
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 #include "sim/scenario/zones.h"
 
 static const char *found(const char *words, const struct tree_node *map, const char *key, struct place *ret_at)

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_SIMULATOR_ONLY_H
 #define CRASHQ_SCENARIO_SIMULATOR_ONLY_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define SIMULATOR_ONLY_ERROR                                                                                           \
     "%s is not supported with real brokers, real programs or audits: remove it, or simulate it with 'crashq run'"

@@ -1,6 +1,6 @@
 /* Finds out how a scenario uses its queues, exchanges and nodes, for example whether any message can reach an exchange.
  * load_unused.c then points out the settings that have no effect. */
-#include "sim/scenario/usage.h"
+#include "sim/scenario/validation/usage.h"
 
 #include <glib.h>
 #include <string.h>

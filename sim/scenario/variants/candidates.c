@@ -1,11 +1,11 @@
 /* See candidates.h. */
-#include "sim/scenario/candidates.h"
+#include "sim/scenario/variants/candidates.h"
 
 #include <string.h>
 
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { NAME_BYTES_MAX = 40 };
 

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_CANDIDATES_H
 #define CRASHQ_SCENARIO_CANDIDATES_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 enum { CANDIDATES_MAX = 100 };
 #define CANDIDATE_VARIANT "variant" /* among its values: the variant that it comes from */

@@ -3,9 +3,9 @@
 #include "sim/scenario/designs.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/profile_limits.h"
-#include "sim/scenario/spellings.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/profiles/profile_limits.h"
+#include "sim/scenario/spellings/spellings.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 struct generator {
     struct loading *loading;

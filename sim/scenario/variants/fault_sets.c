@@ -1,13 +1,13 @@
 /* See fault_sets.h. */
-#include "sim/scenario/fault_sets.h"
+#include "sim/scenario/variants/fault_sets.h"
 
 #include <string.h>
 
-#include "sim/scenario/fault_templates.h"
-#include "sim/scenario/formats.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/resets.h"
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/variants/fault_templates.h"
+#include "sim/scenario/variants/resets.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 static const char *const own_keys[] = {"faults", "description", "prepare", "needs-detector", NULL};
 /* The keys of a scenario that a set can override while it is selected. */

@@ -4,7 +4,7 @@
 #define CRASHQ_SCENARIO_FAULT_SETS_H
 
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define FAULT_SET_NONE "none" /* built in: no fault */
 #define FAULT_SETS_STANDARD "standard"

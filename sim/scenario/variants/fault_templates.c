@@ -1,18 +1,18 @@
 /* See fault_templates.h. */
-#include "sim/scenario/fault_templates.h"
+#include "sim/scenario/variants/fault_templates.h"
 
 #include <math.h>
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/fault_window.h"
-#include "sim/scenario/path.h"
 #include "sim/scenario/source.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/variants/fault_window.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/scenario/zones.h"
 
 #define TIME_PATTERN "\\b(\\d{1,4}(\\.\\d+)?)[Tt]\\b"

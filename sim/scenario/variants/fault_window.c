@@ -1,5 +1,5 @@
 /* See fault_window.h. */
-#include "sim/scenario/fault_window.h"
+#include "sim/scenario/variants/fault_window.h"
 
 #include <math.h>
 

@@ -9,7 +9,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/offered_load.h"
+#include "sim/scenario/derived/offered_load.h"
 
 struct fault_timing {  /* gives meaning to a time such as 0.4T */
     int64_t unit_ns;   /* T */

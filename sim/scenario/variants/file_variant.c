@@ -1,5 +1,5 @@
 /* See file_variant.h. */
-#include "sim/scenario/file_variant.h"
+#include "sim/scenario/variants/file_variant.h"
 
 static const char *const shared_keys[] = {"schema", "name", "seed", "fault-sets", NULL};
 

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_FILE_VARIANT_H
 #define CRASHQ_SCENARIO_FILE_VARIANT_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* Turns the tree of a scenario into such a variant, and returns it. */
 struct tree_node *file_variant_make(struct tree_node *tree, const char *file);

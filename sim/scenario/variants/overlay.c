@@ -7,9 +7,9 @@
  * that belong to replication, but not `fsync` or `dispatch`, so that the comparison stays fair. Of alternative keys,
  * such as `rate` and `every`, the one in the overlay replaces the one in the file. An expectation is replaced as a
  * whole, and `off` removes it. */
-#include "sim/scenario/detector_list.h"
-#include "sim/scenario/formats.h"
+#include "sim/scenario/keys/detector_list.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/spellings/formats.h"
 
 /* Alternative keys, of which a mapping can have only one. */
 static const struct {

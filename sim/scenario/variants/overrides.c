@@ -9,16 +9,16 @@
 #include <string.h>
 
 #include "sim/scenario/designs.h"
-#include "sim/scenario/detector_list.h"
-#include "sim/scenario/formats.h"
-#include "sim/scenario/letter_case.h"
-#include "sim/scenario/line_edits.h"
-#include "sim/scenario/load_zones.h"
-#include "sim/scenario/key_advice.h"
+#include "sim/scenario/keys/detector_list.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/spellings/letter_case.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/sections/load_zones.h"
+#include "sim/scenario/suggestions/key_advice.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/term_suggestions.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/spellings.h"
+#include "sim/scenario/suggestions/term_suggestions.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/spellings/spellings.h"
 #include "sim/scenario/tables.h"
 
 struct walk {

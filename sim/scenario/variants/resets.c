@@ -1,11 +1,11 @@
 /* See resets.h. */
-#include "sim/scenario/resets.h"
+#include "sim/scenario/variants/resets.h"
 
-#include "sim/scenario/detector_list.h"
-#include "sim/scenario/file_variant.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/detector_list.h"
+#include "sim/scenario/variants/file_variant.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
 
 struct reset { /* of one queue or detector */
     struct loading *loading;

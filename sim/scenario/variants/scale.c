@@ -6,17 +6,17 @@
  *
  * A problem is either a setting that no factor can scale, or a misfit of this factor. After a misfit, the other factors
  * are tried in the same way, so that the error can name one that works. Invalid values are left to the loader. */
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 
 #include <math.h>
 
-#include "sim/scenario/distribution.h"
+#include "sim/scenario/csv/rate_file.h"
+#include "sim/scenario/keys/scale_rules.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/rate_file.h"
-#include "sim/scenario/scale_rules.h"
-#include "sim/scenario/stored_tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/distribution.h"
+#include "sim/scenario/yaml/stored_tree.h"
+#include "sim/scenario/yaml/value.h"
 
 /* The fewest parts on each broker. Each queue recovers after its own random waits, and the slowest of n takes n/(n+1)
  * as long as the slowest of many. The partitions of a broker recover together. */

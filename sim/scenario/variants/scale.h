@@ -8,11 +8,11 @@
 #define CRASHQ_SCENARIO_SCALE_H
 
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define SCALE_MAX 10000
-/* Relative errors. tests/sim/scenario/scale/test_accuracy.py measures them: about one time in ten is off by more than
- * the first, so verdicts allow for the second. */
+/* Relative errors. tests/sim/scenario/variants/test_accuracy.py measures them: about one time in ten is off by more
+ * than the first, so verdicts allow for the second. */
 #define SCALE_ERROR 0.15
 #define SCALE_TIME_ERROR 0.3
 #define SCALE_POOL_MIN 4 /* with fewer workers or slots, one long job holds up most of the work */

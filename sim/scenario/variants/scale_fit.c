@@ -8,7 +8,7 @@
 #include "sim/scenario/job_settings.h"
 #include "sim/scenario/logs.h"
 #include "sim/scenario/pipeline.h"
-#include "sim/scenario/scale.h"
+#include "sim/scenario/variants/scale.h"
 #include "sim/scenario/zones.h"
 
 enum {

@@ -1,14 +1,14 @@
 /* Makes all scenarios of a file from its tree: the scenario itself, each variant, and their combinations of `vary`. */
-#include "sim/scenario/candidates.h"
 #include "sim/scenario/designs.h"
-#include "sim/scenario/fault_sets.h"
-#include "sim/scenario/file_variant.h"
-#include "sim/scenario/formats.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/resets.h"
-#include "sim/scenario/scale.h"
 #include "sim/scenario/source.h"
+#include "sim/scenario/spellings/formats.h"
+#include "sim/scenario/variants/candidates.h"
+#include "sim/scenario/variants/fault_sets.h"
+#include "sim/scenario/variants/file_variant.h"
+#include "sim/scenario/variants/resets.h"
+#include "sim/scenario/variants/scale.h"
 #include "sim/scenario/version.h"
 
 enum {

@@ -9,10 +9,10 @@
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/resets.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/variants/resets.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { POINTS_MAX = 1000, AXIS_PATHS_MAX = 64 };
 

@@ -1,13 +1,13 @@
 /* Parses distributions: a name with one or two arguments, some of which follow a keyword, as in normal(5ms sd 1ms).
  * Commas count as spaces, so "uniform(1ms, 3ms)" works in quotes. Without quotes, YAML splits it at the comma inside
  * {...}; yaml_tree.c reports this. */
-#include "sim/scenario/distribution.h"
+#include "sim/scenario/yaml/distribution.h"
 
 #include <glib.h>
 #include <string.h>
 
-#include "sim/scenario/problem.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/problem.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { TEXT_MAX = 1000 };
 

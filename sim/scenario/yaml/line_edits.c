@@ -1,10 +1,10 @@
 /* See line_edits.h. */
-#include "sim/scenario/line_edits.h"
+#include "sim/scenario/yaml/line_edits.h"
 
 #include <string.h>
 
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum {
     ROUNDS_MAX = 3, /* one correction can lead to the next: `rps: 50`, `rate: 50`, `rate: 50/s` */

@@ -4,7 +4,7 @@
 #define CRASHQ_SCENARIO_LINE_EDITS_H
 
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* The text from `at` to the next comma or the end of its mapping is an entry, or the rest of one. */
 struct line_edit {

@@ -1,6 +1,6 @@
 /* Repairs YAML that was pasted from a web page or a chat. It blanks out a Markdown fence, and replaces typographic
  * quotes, spaces and dashes with ASCII. */
-#include "sim/scenario/paste_repair.h"
+#include "sim/scenario/yaml/paste_repair.h"
 
 #include <string.h>
 

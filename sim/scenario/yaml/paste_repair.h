@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_PASTE_REPAIR_H
 #define CRASHQ_SCENARIO_PASTE_REPAIR_H
 
-#include "sim/scenario/problem.h"
+#include "sim/scenario/yaml/problem.h"
 
 /* Overwrites a Markdown fence around the whole text with spaces. If there is text outside the fence, it stays, because
  * that text may belong to the file. */

@@ -1,4 +1,4 @@
-#include "sim/scenario/path.h"
+#include "sim/scenario/yaml/path.h"
 
 #include <string.h>
 

@@ -1,9 +1,9 @@
 /* See path_patterns.h. */
-#include "sim/scenario/path_patterns.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 #include <string.h>
 
-#include "sim/scenario/path.h"
+#include "sim/scenario/yaml/path.h"
 
 /* A name cannot contain quotes, but it can contain dots if it is quoted. */
 static const char *part_end(const char *part)

@@ -1,13 +1,13 @@
 /* Collects problems and notes. A large file can have thousands of problems, so only the first PROBLEMS_MAX are
  * kept, followed by a line that reports the omission. Problems at the same place stay in the order in which they
  * were found. */
-#include "sim/scenario/problem.h"
+#include "sim/scenario/yaml/problem.h"
 
 #include <string.h>
 
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/text_file.h"
 
 enum { PROBLEMS_MAX = 200, SHOWN_MAX = 40 };
 

@@ -1,10 +1,10 @@
 /* Reads single values from the scenario file in a result folder. It parses the YAML without validating it, so it also
  * reads the scenarios of other releases. */
-#include "sim/scenario/stored_tree.h"
+#include "sim/scenario/yaml/stored_tree.h"
 
 #include <string.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct tree_node *stored_tree_parse(const char *text)
 {

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_STORED_TREE_H
 #define CRASHQ_SCENARIO_STORED_TREE_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* NULL: the text is no mapping. Free it with tree_free(). */
 struct tree_node *stored_tree_parse(const char *text);

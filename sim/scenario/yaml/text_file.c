@@ -1,5 +1,5 @@
 /* Reads a user's text file, and converts UTF-16 to UTF-8. Also escapes text for a terminal or a shell. */
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #include <errno.h>
 #include <fcntl.h>

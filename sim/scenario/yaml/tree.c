@@ -1,9 +1,9 @@
 /* A mapping is a list of keys and values. This keeps the order of the file for `--explain`, and is fast for short
  * mappings. Thousands of --set can make a mapping long, so after a few searches in a long one, an index is built. Each
  * search first adds new keys to the index. Removing a key discards it. */
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
-#include "sim/scenario/path.h"
+#include "sim/scenario/yaml/path.h"
 
 enum { SHORT_MAX = 64, SEARCHES_MAX = 16 };
 

@@ -6,7 +6,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/problem.h"
+#include "sim/scenario/yaml/problem.h"
 
 enum tree_kind { TREE_TEXT, TREE_LIST, TREE_MAP };
 

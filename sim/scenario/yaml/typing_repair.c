@@ -3,12 +3,12 @@
  *
  * No encoding is guessed. Only the parser knows which '#' begins a comment, so in a line that is not UTF-8, the
  * non-ASCII bytes after any '#' become a placeholder (mask). A mask that arrives in the parsed tree is an error. */
-#include "sim/scenario/typing_repair.h"
+#include "sim/scenario/yaml/typing_repair.h"
 
 #include <string.h>
 
-#include "sim/scenario/paste_repair.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/paste_repair.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define MASK "\ufffd"
 

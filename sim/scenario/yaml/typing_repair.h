@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SCENARIO_TYPING_REPAIR_H
 #define CRASHQ_SCENARIO_TYPING_REPAIR_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define TYPED_NOTE "the file has %s: they are read as plain ones"
 

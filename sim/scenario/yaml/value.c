@@ -1,11 +1,11 @@
 /* Reads and writes numbers with units. A unit is a name with a whole factor. The product of number and factor is
  * computed in 128 bits and must be a whole number. */
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 #include <string.h>
 
 #include "models/base/units.h"
-#include "sim/scenario/problem.h"
+#include "sim/scenario/yaml/problem.h"
 
 __extension__ typedef unsigned __int128 wide;
 

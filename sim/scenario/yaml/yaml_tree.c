@@ -8,15 +8,15 @@
  * the message of libyaml, such as "did not find expected alphabetic or numeric character".
  *
  * libyaml counts lines, columns and indices in characters, from 0. */
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #include <string.h>
 
 #include <yaml.h>
 
-#include "sim/scenario/line_edits.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/paste_repair.h"
+#include "sim/scenario/yaml/line_edits.h"
+#include "sim/scenario/yaml/paste_repair.h"
 
 enum { FOREIGN_DEPTH_MAX = 64 };
 enum { DEPTH_MAX = 24, VALUES_MAX = 4000000, COPIES_MAX = 500000, ANCHORS_MAX_COUNT = 1000 };

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_SCENARIO_YAML_TREE_H
 #define CRASHQ_SCENARIO_YAML_TREE_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 #define NOT_UTF8_PROBLEM "this text is in another encoding: save the file as UTF-8"
 

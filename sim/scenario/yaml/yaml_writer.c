@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static bool word_is_retyped(const char *text)
 {

@@ -1,6 +1,6 @@
 /* The table of the kinds of actions (action_kinds.h). A part offers its actions in the order of these rows, and a
  * check visits its states in that order. */
-#include "sim/world/action_kinds.h"
+#include "sim/world/actions/action_kinds.h"
 
 /* clang-format off */
 /*      kind         word           names     values  steps     needs  input                   budget       order */

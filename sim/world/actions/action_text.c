@@ -19,7 +19,7 @@
  * step; a disk image may follow (" cut 3 power kept 1 torn zeroed"). " picks 1 0" lists the choices made inside the
  * step. " back 2" counts the synced records behind the damaged one. Numbers that are left out are 0. */
 #include "models/base/check.h"
-#include "sim/world/action_kinds.h"
+#include "sim/world/actions/action_kinds.h"
 #include "sim/world/text.h"
 
 static const char *const torn_words[] = {[TORN_SHORT] = "short", [TORN_ZEROED] = "zeroed"};

@@ -5,9 +5,9 @@
  * so they always agree. The inputs of an action, the actors that it concerns and the crash that follows a cut depend
  * only on the shape and the action. */
 #include "models/base/check.h"
-#include "sim/world/action_kinds.h"
+#include "sim/world/actions/action_kinds.h"
 #include "sim/world/inside.h"
-#include "sim/world/shape_pipeline.h"
+#include "sim/world/shape/shape_pipeline.h"
 #include "sim/world/suspicion.h"
 
 /* ---- the actors and inputs of an action ---- */

@@ -3,7 +3,7 @@
  * possible. Actions without a limit are not counted, because the numbers would only multiply the states. A run takes
  * its faults from the scenario and has no limits. */
 #include "models/base/check.h"
-#include "sim/world/action_kinds.h"
+#include "sim/world/actions/action_kinds.h"
 
 static uint32_t producer_count(const struct world_shape *shape)
 {

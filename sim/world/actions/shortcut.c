@@ -3,8 +3,8 @@
  * without lists of inputs. All other outputs take the general path (cascade.h). Both paths give the same state and
  * effects, byte for byte (test_shortcut.c). */
 #include "models/base/inlining.h"
-#include "sim/world/cascade.h"
-#include "sim/world/wire_tap.h"
+#include "sim/world/actions/cascade.h"
+#include "sim/world/parts/wire_tap.h"
 
 static_assert(OUTPUTS_MAX <= 64, "a bit for each output");
 

@@ -11,8 +11,8 @@
 #include "models/contract/pipelines.h"
 #include "sim/world/blocks.h"
 #include "sim/world/guest.h"
-#include "sim/world/shape_pipeline.h"
-#include "sim/world/wire_tap.h"
+#include "sim/world/parts/wire_tap.h"
+#include "sim/world/shape/shape_pipeline.h"
 
 bool part_actor_up(const void *actor_block)
 {

@@ -24,8 +24,8 @@
 #include "models/base/block_size_cap.h"
 #include "models/base/check.h"
 #include "sim/world/blocks.h"
-#include "sim/world/client_setup.h"
-#include "sim/world/shape_sizes.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_sizes.h"
 #include "sim/world/world.h"
 
 #define FRAMES_ON_THE_WIRE 256U /* so many of the frames that a connection drops count as sent */

@@ -1,16 +1,16 @@
 /* Passes a reported event (observation) to the test oracle, which checks the broker's guarantees. It adds the context
  * that some checks need, such as the time, the TTL of the message, or the deadline of its producer. */
-#include "sim/world/monitor.h"
+#include "sim/world/parts/monitor.h"
 
 #include "models/base/host.h"
 #include "models/base/units.h"
 #include "models/contract/observed_host.h"
 #include "models/contract/pipelines.h"
-#include "models/oracle/fates.h"
+#include "models/oracle/delivery/fates.h"
 #include "sim/scenario/consumer_type.h"
-#include "sim/world/client_setup.h"
 #include "sim/world/guest.h"
-#include "sim/world/shape_pipeline.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_pipeline.h"
 
 static int64_t message_ttl_ns(const struct world_shape *shape, const struct message *message)
 {

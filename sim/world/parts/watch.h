@@ -1,5 +1,5 @@
 /* The failure detector `heartbeat` at one end of a connection, and the counts that the judge compares it with
- * (models/oracle/detection.c). In a run the timed scheduler hosts it; in a check of detectors, the connection. */
+ * (models/oracle/liveness/detection.c). In a run the simulator hosts it; in a check of detectors, the connection. */
 #ifndef CRASHQ_WATCH_H
 #define CRASHQ_WATCH_H
 

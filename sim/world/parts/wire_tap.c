@@ -1,6 +1,6 @@
 /* Reports the traffic of a simulated node to the test oracle, like a wire tap: for example, that a consumer's
  * acknowledgement has arrived. The reports come from outside the node, so a faulty node cannot leave them out. */
-#include "sim/world/wire_tap.h"
+#include "sim/world/parts/wire_tap.h"
 
 #include "models/contract/group_frames.h"
 #include "models/contract/observed_host.h"

@@ -1,14 +1,14 @@
 /* Translates a scenario's settings for producers and consumers, such as batches, retries and heartbeats, into the
  * configuration of the simulated clients. `timed` is true in a simulation, and false where the model checker ("a
  * check") runs without a clock. */
-#include "sim/world/client_setup.h"
+#include "sim/world/shape/client_setup.h"
 
 #include "models/base/units.h"
 #include "sim/scenario/active_rejections.h"
 #include "sim/scenario/consumer_type.h"
-#include "sim/world/models.h"
 #include "sim/scenario/job_settings.h"
-#include "sim/world/shape_sizes.h"
+#include "sim/world/models.h"
+#include "sim/world/shape/shape_sizes.h"
 
 static const struct scenario_access *group_access(const struct scenario *scenario, uint8_t kind, uint32_t group)
 {

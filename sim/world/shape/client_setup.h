@@ -3,7 +3,7 @@
 #ifndef CRASHQ_CLIENT_SETUP_H
 #define CRASHQ_CLIENT_SETUP_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* Completes the configuration of a client of this group. `timed`: it behaves as in a run. */
 void client_setup(const struct world_shape *shape, uint32_t group, bool timed, struct client_config *config);

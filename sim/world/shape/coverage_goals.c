@@ -1,7 +1,7 @@
 /* Finds the settings, such as a TTL, that the model checker must see in action before an expectation can pass
  * (coverage_goals.h), and notices when the search does. A setting is such a goal if it can act in a simulation of the
  * scenario, and can cause an outcome of a message (fate) that an expectation counts, such as its loss. */
-#include "sim/world/coverage_goals.h"
+#include "sim/world/shape/coverage_goals.h"
 
 #include "models/base/bits.h"
 #include "models/base/units.h"
@@ -9,7 +9,7 @@
 #include "sim/scenario/active_rejections.h"
 #include "sim/scenario/job_settings.h"
 #include "sim/scenario/zones.h"
-#include "sim/world/shape_risks.h"
+#include "sim/world/shape/shape_risks.h"
 
 enum subject { OF_QUEUE, OF_PRODUCER, OF_CONSUMER, OF_CLUSTER };
 

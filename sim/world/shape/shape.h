@@ -24,8 +24,8 @@
 #include "models/oracle/oracle.h"
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/logs.h"
-#include "sim/world/coverage_goals.h"
 #include "sim/world/models.h"
+#include "sim/world/shape/coverage_goals.h"
 
 enum shape_purpose {
     SHAPE_RUN,   /* generous limits; memory is committed when it is first used */

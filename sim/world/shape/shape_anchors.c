@@ -4,7 +4,7 @@
  * A fingerprint contains the lowest value of each counter in each part, and the memory for these is limited. The
  * largest possible number is computed with every client connected to every node over both slots, so that a world
  * that is too large is refused before the check begins. */
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 static uint64_t anchors_of_node(const struct world_shape *shape)
 {

@@ -1,9 +1,9 @@
 /* Computes how much clock drift the failure detectors of a scenario tolerate, and how much a drift prolongs a recovery.
  * The correctness checks allow for both. The shape is the fixed configuration that is derived from the scenario. */
-#include "sim/world/shape_clocks.h"
+#include "sim/world/shape/shape_clocks.h"
 
 #include "models/contract/node_clock.h"
-#include "sim/world/client_setup.h"
+#include "sim/world/shape/client_setup.h"
 
 #define TOLERANCE_PPM_MAX 10000 /* the timers of elections have much more room than 1 % */
 

@@ -4,7 +4,7 @@
 #ifndef CRASHQ_WORLD_SHAPE_CLOCKS_H
 #define CRASHQ_WORLD_SHAPE_CLOCKS_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* The largest gain or loss of a clock that makes no failure detector suspect a living peer, if a frame takes at most
  * `delay_ns`. */

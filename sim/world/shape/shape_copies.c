@@ -1,10 +1,10 @@
 /* Estimates how many copies of messages a simulation can hold at most, including those that producers send again. This
  * bound sizes the memory of the simulated nodes. */
-#include "sim/world/shape_copies.h"
+#include "sim/world/shape/shape_copies.h"
 
 #include "models/base/units.h"
-#include "sim/world/shape_rules.h"
-#include "sim/world/shape_topics.h"
+#include "sim/world/shape/shape_rules.h"
+#include "sim/world/shape/shape_topics.h"
 
 #define RUN_COPIES 16 /* of each message in a queue of a node: after a time-out, a producer sends it again */
 

@@ -1,5 +1,5 @@
 /* Configures the clients of pipelines and deduplication stores. */
-#include "sim/world/shape_pipeline.h"
+#include "sim/world/shape/shape_pipeline.h"
 
 #include "models/base/units.h"
 #include "sim/scenario/pipeline.h"

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_SHAPE_PIPELINE_H
 #define CRASHQ_SHAPE_PIPELINE_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* Call it after all clients were added. */
 void shape_configure_tasks(struct world_shape *shape);

@@ -1,5 +1,5 @@
 /* See shape_program.h. */
-#include "sim/world/shape_program.h"
+#include "sim/world/shape/shape_program.h"
 
 #include "sim/world/blocks.h"
 

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_WORLD_SHAPE_PROGRAM_H
 #define CRASHQ_WORLD_SHAPE_PROGRAM_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 struct program_setup program_setup_of(const struct world_shape *shape);
 /* Removes each property that the program does not guarantee under all the faults of the question. */

@@ -8,12 +8,12 @@
 #include "models/base/units.h"
 #include "sim/scenario/pipeline.h"
 #include "sim/scenario/zones.h"
-#include "sim/world/client_setup.h"
 #include "sim/world/models.h"
-#include "sim/world/shape_clocks.h"
-#include "sim/world/shape_program.h"
-#include "sim/world/shape_risks.h"
-#include "sim/world/shape_topics.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_clocks.h"
+#include "sim/world/shape/shape_program.h"
+#include "sim/world/shape/shape_risks.h"
+#include "sim/world/shape/shape_topics.h"
 #include "sim/world/suspicion.h"
 
 #define ONE_IN_1000 (UINT64_MAX / 1000 * 999)

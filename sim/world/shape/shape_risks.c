@@ -1,14 +1,14 @@
 /* Derives from a scenario which failures can happen, such as a power loss or a broken connection, and how long a
  * recovery may take. These answers decide which guarantees the test oracle demands. The shape is the fixed
  * configuration of a simulation (a run) or of the model checker (a check). */
-#include "sim/world/shape_risks.h"
+#include "sim/world/shape/shape_risks.h"
 
 #include "models/base/bits.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
 #include "sim/scenario/zones.h"
-#include "sim/world/client_setup.h"
-#include "sim/world/shape_clocks.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_clocks.h"
 #include "sim/world/suspicion.h"
 
 #define FRAME_BYTES_ABOUT 65                  /* size of a frame without the message body */

@@ -4,7 +4,7 @@
 #ifndef CRASHQ_WORLD_SHAPE_RISKS_H
 #define CRASHQ_WORLD_SHAPE_RISKS_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* A check that starts with the state of a run has the faults of both. */
 bool shape_checks(const struct world_shape *shape);

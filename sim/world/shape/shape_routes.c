@@ -7,9 +7,9 @@
 #include "models/base/digest.h"
 #include "models/base/host.h"
 #include "models/base/omap.h"
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 #include "sim/world/guest.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 #define ROUTES_BYTES (UINT64_C(1) << 32) /* committed when it is first used */
 #define KEY_WORDS_MAX 256u               /* a routing key has at most 255 bytes */

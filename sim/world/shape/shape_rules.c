@@ -1,6 +1,6 @@
 /* Translates a scenario's queue features (rules), election waits and alarm limits into the configuration of the nodes.
  * The model checker ("a check") has no clock, so some timers are left out unless `timed` is set. */
-#include "sim/world/shape_rules.h"
+#include "sim/world/shape/shape_rules.h"
 
 #include "models/base/units.h"
 

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SHAPE_RULES_H
 #define CRASHQ_SHAPE_RULES_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 struct queue_rules shape_queue_rules(const struct world_shape *shape, const struct scenario_queue *queue, bool timed);
 uint16_t shape_delivery_limit(const struct world_shape *shape, const struct scenario_queue *queue, bool timed);

@@ -2,11 +2,11 @@
  * all. So no size that the user cannot see decides a result. docs/reference/limits.md lists them.
  *
  * The model checker has small, fixed sizes, which a few messages can fill. */
-#include "sim/world/shape_sizes.h"
+#include "sim/world/shape/shape_sizes.h"
 
 #include "models/base/window_sizes.h"
-#include "sim/world/client_setup.h"
-#include "sim/world/shape_risks.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_risks.h"
 
 #define CHECK_WINDOW_FRAMES 4U       /* a burst fills it */
 #define SOCKET_WINDOW_FRAMES 2048U   /* a socket that counts bytes is full before */

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SHAPE_SIZES_H
 #define CRASHQ_SHAPE_SIZES_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* The model checker needs small buffers of a fixed size: it copies whole states, and a few messages must fill each
  * buffer. A run that leads to the start of a check needs the same buffers. */

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 static const char *const client_timers[] = {
     [TIMER_ARRIVAL] = "arrival",

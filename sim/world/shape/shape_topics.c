@@ -1,13 +1,13 @@
 /* Derives the configuration of Kafka's partitions, consumer groups and consumers (members) from a scenario, and the
  * guarantees (promises) that the test oracle demands of them. `timed` is false where the model checker ("a check") runs
  * without a clock. */
-#include "sim/world/shape_topics.h"
+#include "sim/world/shape/shape_topics.h"
 
 #include "models/base/units.h"
 #include "sim/scenario/changing_load.h"
-#include "sim/world/client_setup.h"
-#include "sim/world/shape_risks.h"
-#include "sim/world/shape_sizes.h"
+#include "sim/world/shape/client_setup.h"
+#include "sim/world/shape/shape_risks.h"
+#include "sim/world/shape/shape_sizes.h"
 
 #define NOTES_OF_A_QUEUE 8
 #define GROUP_DELAYS_NS (9 * NS_PER_S) /* an empty group waits for further members */

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_SHAPE_TOPICS_H
 #define CRASHQ_SHAPE_TOPICS_H
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* `timed`: clients and nodes behave as in a run. */
 struct topic_config shape_topic_config(const struct world_shape *shape, const struct scenario_queue *queue, bool timed);

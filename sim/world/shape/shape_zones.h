@@ -4,7 +4,7 @@
 
 #include "sim/scenario/zones.h"
 #include "sim/world/guest.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 /* The scenario must have zones. */
 static inline uint32_t shape_zone_of(const struct world_shape *shape, uint32_t actor)

@@ -1,13 +1,13 @@
 /* Connects a simulation to the invariant checker (models/invariants), which tests protocol rules such as "a node stores
  * its vote before it sends it". It passes on the input and outputs of each step, with the true state of the node's
  * disk. */
-#include "sim/world/invariant_check.h"
+#include "sim/world/verify/invariant_check.h"
 
 #include "models/base/host.h"
 #include "models/oracle/invariant_violations.h"
 #include "sim/world/inside.h"
 #include "sim/world/models.h"
-#include "sim/world/shape_risks.h"
+#include "sim/world/shape/shape_risks.h"
 
 struct invariants *invariant_check_new(const struct world_shape *shape)
 {

@@ -1,4 +1,4 @@
-#include "sim/world/replica_check.h"
+#include "sim/world/verify/replica_check.h"
 
 #include <string.h>
 

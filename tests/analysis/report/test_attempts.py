@@ -161,7 +161,7 @@ def test_a_comparison_notes_the_variant_with_a_storm(crashq):
 
 
 def test_a_redelivered_job_that_holds_the_workers_is_named(crashq):
-    text = crashq("run", TESTS / "sim/run/dependencies/hanging-job.yaml", "--only", "as-is", status=1).stdout
+    text = crashq("run", TESTS / "sim/run/workers/hanging-job.yaml", "--only", "as-is", status=1).stdout
     assert crashq.result()["summary"]["reasons"]["repeats"]["by"] == "redeliveries"
     assert "Redelivered jobs held the workers" in text
 
@@ -194,7 +194,7 @@ def test_a_bottleneck_that_makes_no_job_late_is_not_named(crashq):
 
 
 def test_a_shared_bottleneck_says_that_the_groups_compete(crashq):
-    text = crashq("run", TESTS / "sim/run/dependencies/shared-database.yaml", "--only", "as-is", status=1).stdout
+    text = crashq("run", TESTS / "sim/run/workers/shared-database.yaml", "--only", "as-is", status=1).stdout
     assert crashq.result()["summary"]["reasons"]["bottleneck"]["groups"] == 2 and "several groups share it" in text
 
 

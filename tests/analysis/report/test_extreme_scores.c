@@ -18,8 +18,8 @@
 #include "analysis/engine/engine.h"
 #include "analysis/figure/figure.h"
 #include "analysis/report/report.h"
-#include "analysis/result/matrix.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/comparison/matrix.h"
+#include "analysis/result/scorecard/scorecard.h"
 #include "analysis/text/data_files.h"
 #include "commands/cli/cli.h"
 

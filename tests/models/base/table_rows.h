@@ -5,7 +5,7 @@
 
 #include <math.h>
 
-#include "models/base/intmath_table.h"
+#include "models/base/tables/intmath_table.h"
 
 static inline struct ln_row ln_row_of(int index)
 {

@@ -3,7 +3,7 @@
 #define CRASHQ_TESTS_PHASES_H
 
 #include "models/base/draw.h"
-#include "sim/run/detectors.h"
+#include "sim/run/detectors/detectors.h"
 #include "sim/run/simulator_state.h"
 
 /* Of the first detector at an end of connection 0, after its first opening: the time until its first check, or until

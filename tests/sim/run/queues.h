@@ -12,7 +12,7 @@
 
 #include "models/base/draw.h"
 #include "models/base/units.h"
-#include "sim/run/event_queue.h"
+#include "sim/run/event_queue/event_queue.h"
 
 static inline event_handle push(struct event_queue *queue, int64_t time_ns, uint64_t number)
 {

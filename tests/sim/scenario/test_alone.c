@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/tables.h"
 

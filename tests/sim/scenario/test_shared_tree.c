@@ -6,7 +6,7 @@
 /* requires the four headers above */
 #include <cmocka.h>
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 enum { THREADS = 4, MAPPINGS = 20, KEYS = 5000, SEARCHES = 40 };
 

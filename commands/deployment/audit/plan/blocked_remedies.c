@@ -3,7 +3,7 @@
 #include "commands/deployment/audit/internal.h"
 
 #include "analysis/text/measure_names.h"
-#include "commands/deployment/audit/plan.h"
+#include "commands/deployment/audit/plan/plan.h"
 
 #define CLUSTER_WARNING ". Never add a 'cluster' block to a server with streams: it deletes them"
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "commands/deployment/audit/script.h"
+#include "commands/deployment/audit/plan/script.h"
 #include "models/base/check.h"
 
 struct survey {

@@ -1,10 +1,10 @@
 /* Builds the plan of `crashq audit`: an ordered list of proposed configuration changes (remedies). Each step applies
  * one remedy to all queues that need it. */
-#include "commands/deployment/audit/plan.h"
+#include "commands/deployment/audit/plan/plan.h"
 
 #include "commands/deployment/audit/audit.h"
 #include "commands/deployment/audit/internal.h"
-#include "sim/scenario/profile.h"
+#include "sim/scenario/profiles/profile.h"
 
 static void step_clear(void *data)
 {

@@ -3,12 +3,12 @@
 #include <string.h>
 
 #include "commands/deployment/audit/internal.h"
-#include "commands/deployment/audit/plan.h"
-#include "commands/deployment/audit/script.h"
+#include "commands/deployment/audit/plan/plan.h"
+#include "commands/deployment/audit/plan/script.h"
 #include "models/base/bits.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/text_file.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/yaml/text_file.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define DEFINITIONS "definitions.json"
 #define EARLIER "definitions.before.json"

@@ -6,7 +6,7 @@
 
 #include "analysis/text/measure_names.h"
 #include "commands/deployment/audit/internal.h"
-#include "commands/deployment/audit/plan.h"
+#include "commands/deployment/audit/plan/plan.h"
 #include "models/base/bits.h"
 #include "models/base/units.h"
 

@@ -2,9 +2,9 @@
  * longest risky outage and the timeout behind it. */
 #include "commands/deployment/audit/internal.h"
 
-#include "commands/deployment/audit/plan.h"
+#include "commands/deployment/audit/plan/plan.h"
 #include "sim/scenario/load.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 enum { REPETITIONS_MAX = 3 }; /* of the whole run, to find its timeout */
 

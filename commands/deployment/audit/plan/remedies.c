@@ -8,7 +8,7 @@
 #include "commands/deployment/audit/audit.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define SHORT_TIMEOUT_NS (5 * NS_PER_S)
 #define LONG_DEADLINE_NS (86400 * NS_PER_S) /* Kafka's Java producer has no value for never */

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { NAMES_IN_PATTERN_MAX = 40, DELIVERIES_USUAL = 20 };
 

@@ -1,5 +1,5 @@
 /* Writes the shell script that applies the changes proposed by `crashq audit` to RabbitMQ, NATS or Kafka. */
-#include "commands/deployment/audit/script.h"
+#include "commands/deployment/audit/plan/script.h"
 
 static const struct dialect {
     const char *broker, *functions, *usage;

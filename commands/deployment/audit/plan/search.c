@@ -17,8 +17,8 @@
 #include <string.h>
 
 #include "analysis/text/measure_names.h"
-#include "commands/deployment/audit/plan.h"
-#include "sim/scenario/yaml_tree.h"
+#include "commands/deployment/audit/plan/plan.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { ROUNDS_MAX = 3 };
 #define REDUCED_MAX 0.5 /* of the harm: a remedy that leaves more is none */

@@ -1,6 +1,6 @@
 /* Decides which results of `crashq audit` are risks. For example, an outage is no risk if it is short, or lasts only
  * as long as a fault that stops all nodes. */
-#include "commands/deployment/audit/findings.h"
+#include "commands/deployment/audit/risks/findings.h"
 
 #include "analysis/measures/expect_harm.h"
 

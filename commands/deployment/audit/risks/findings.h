@@ -3,7 +3,7 @@
 #ifndef CRASHQ_AUDIT_FINDINGS_H
 #define CRASHQ_AUDIT_FINDINGS_H
 
-#include "commands/deployment/audit/trial.h"
+#include "commands/deployment/audit/trials/trial.h"
 #include "commands/deployment/import/import.h"
 
 enum finding {

@@ -1,11 +1,11 @@
 /* Runs the scenarios (cases) of `crashq audit` in parallel. It stores each finished run in a journal, so that
  * --resume and a merge of shards do not repeat it. */
-#include "commands/deployment/audit/batch.h"
+#include "commands/deployment/audit/trials/batch.h"
 
 #include <string.h>
 
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define REMEMBERED_BYTES_MAX (UINT64_C(64) << 20) /* later runs are only in the journal */
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "commands/deployment/audit/audit.h"
-#include "commands/deployment/audit/trial.h"
+#include "commands/deployment/audit/trials/trial.h"
 #include "models/base/check.h"
 
 static bool hits_one_node(const struct audit_failure *failure)

@@ -6,7 +6,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/profile_limits.h"
+#include "sim/scenario/profiles/profile_limits.h"
 
 enum {
     SETTLED_MS = 5000,

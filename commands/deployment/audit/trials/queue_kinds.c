@@ -1,7 +1,7 @@
 /* Groups equal queues into kinds, so that `crashq audit` simulates each kind once. The algorithm is colour
  * refinement. A queue begins with a number for its own settings and its consumers. Each round then joins this number
  * with those of its neighbours, until no kind splits. */
-#include "commands/deployment/audit/queue_kinds.h"
+#include "commands/deployment/audit/trials/queue_kinds.h"
 
 #include <string.h>
 

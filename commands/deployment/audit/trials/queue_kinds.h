@@ -6,7 +6,7 @@
 #define CRASHQ_AUDIT_QUEUE_KINDS_H
 
 #include "sim/scenario/scenario.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 enum { KINDS_EXACT_MAX = 24 };
 

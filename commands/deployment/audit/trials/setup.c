@@ -1,13 +1,13 @@
 /* Loads a scenario for `crashq audit`, and applies proposed configuration changes (remedies) to it. The scenario
  * with its changes is a setup. */
-#include "commands/deployment/audit/setup.h"
+#include "commands/deployment/audit/trials/setup.h"
 
 #include <string.h>
 
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/source.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static void change_clear(void *change)
 {

@@ -1,6 +1,6 @@
 /* Builds the result table of `crashq audit`: all standard failures against one scenario. Equal queues form a kind,
  * and one of them (the model) is simulated for all. */
-#include "commands/deployment/audit/table.h"
+#include "commands/deployment/audit/trials/table.h"
 
 #include "commands/deployment/audit/audit.h"
 #include "commands/deployment/audit/internal.h"

@@ -4,8 +4,8 @@
 #ifndef CRASHQ_AUDIT_TABLE_H
 #define CRASHQ_AUDIT_TABLE_H
 
-#include "commands/deployment/audit/queue_kinds.h"
-#include "commands/deployment/audit/trial.h"
+#include "commands/deployment/audit/trials/queue_kinds.h"
+#include "commands/deployment/audit/trials/trial.h"
 
 struct table_wishes {
     const guint64 *marks; /* see kinds_new() */

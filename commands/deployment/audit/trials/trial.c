@@ -1,13 +1,13 @@
 /* Runs one standard failure of `crashq audit` against one configuration (a trial). For each queue, it keeps the
  * worst values (figures), such as lost messages. */
-#include "commands/deployment/audit/trial.h"
+#include "commands/deployment/audit/trials/trial.h"
 
 #include <math.h>
 
 #include "analysis/text/severity.h"
 #include "models/base/units.h"
-#include "sim/scenario/evidence.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/profiles/evidence.h"
 
 /* ---- the figures of one run ---- */
 

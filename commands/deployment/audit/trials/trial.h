@@ -5,9 +5,9 @@
 
 #include "commands/cli/cli.h"
 #include "commands/deployment/audit/audit.h"
-#include "commands/deployment/audit/batch.h"
 #include "commands/deployment/audit/harm.h"
-#include "commands/deployment/audit/setup.h"
+#include "commands/deployment/audit/trials/batch.h"
+#include "commands/deployment/audit/trials/setup.h"
 
 struct audit_case {
     struct trial *trial;

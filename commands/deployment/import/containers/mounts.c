@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "commands/deployment/import/internal.h"
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define KEEPS_DISK "; the scenario keeps the disk"
 

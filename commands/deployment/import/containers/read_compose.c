@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "commands/deployment/import/internal.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define UNREAD_COMMAND "a command that can change queues or settings is not read"
 

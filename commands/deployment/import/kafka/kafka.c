@@ -10,7 +10,7 @@
 #include "commands/deployment/import/internal.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 struct topic {
     struct import *import;

@@ -10,7 +10,7 @@
 
 #include "commands/deployment/import/internal.h"
 #include "models/base/limits.h"
-#include "sim/scenario/paste_repair.h"
+#include "sim/scenario/yaml/paste_repair.h"
 
 #define TOPIC_LINE "(?i)^[^#\\n]*?\\bTopic: *\\S+\\s+(TopicId|PartitionCount|Partition):"
 

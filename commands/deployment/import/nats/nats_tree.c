@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "commands/deployment/import/internal.h"
-#include "sim/scenario/paste_repair.h"
+#include "sim/scenario/yaml/paste_repair.h"
 
 #define BLANKS " \t"
 #define SPACES " \t\n\v\f"

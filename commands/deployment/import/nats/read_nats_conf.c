@@ -9,7 +9,7 @@
 #include "commands/deployment/import/internal.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 /* In YAML, a key at the margin can have its value in the next lines. */
 static unsigned conf_recognize(const struct document *document)

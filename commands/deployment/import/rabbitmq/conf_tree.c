@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "sim/scenario/paste_repair.h"
+#include "sim/scenario/yaml/paste_repair.h"
 
 #define BLANKS " \t"
 #define KEY_CHARACTERS G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-.\\"

@@ -8,8 +8,8 @@
 #include "commands/deployment/import/internal.h"
 #include "models/base/limits.h"
 #include "models/base/units.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/value.h"
 
 #define OPERATOR_POLICIES "default_policies.operator."
 

@@ -3,7 +3,7 @@
 
 #include "commands/deployment/import/import.h"
 #include "commands/deployment/import/internal.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define EXCHANGE_KEYS "name|vhost|type|durable|internal|arguments"
 #define BINDING_KEYS "source|vhost|destination|destination_type|routing_key|properties_key"

@@ -8,8 +8,8 @@
 
 #include "commands/deployment/import/facts.h"
 #include "models/base/limits.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { PATTERN_MAX_BYTES = 16000 /* PCRE2 can compile it */ };
 

@@ -4,9 +4,9 @@
 
 #include "commands/deployment/import/internal.h"
 #include "models/base/units.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/yaml/value.h"
 
 static void rule_note(const struct settings *settings, const char *name, const char *fact)
 {

@@ -9,7 +9,7 @@
 #include "analysis/measures/measures.h"
 #include "commands/deployment/import/internal.h"
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 struct spring {
     struct import *import;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "commands/deployment/import/internal.h"
-#include "sim/scenario/setting_names.h"
+#include "sim/scenario/profiles/setting_names.h"
 
 static char *rabbit_text(const char *listener, const char *set)
 {

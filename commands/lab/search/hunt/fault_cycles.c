@@ -16,8 +16,8 @@
 #include "models/base/bits.h"
 #include "models/base/draw.h"
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum {
     FAULTS_MAX = 3,

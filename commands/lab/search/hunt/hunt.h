@@ -9,10 +9,10 @@
 #define CRASHQ_HUNT_H
 
 #include "commands/cli/cli.h"
-#include "commands/lab/search/coverage_guide.h"
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/coverage_guide.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "commands/study/experiment/experiment.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 #define HUNT_IN_CLUSTER " in a cluster" /* ends a cause, if other seeds can have a single server */
 

@@ -1,7 +1,7 @@
 /* Finds what a violated property expected and what it saw. A hunt keeps only the cause and the first seed of each
  * group of failures, so this reruns that seed, once. */
 #include "analysis/story/story.h"
-#include "commands/lab/search/hunt.h"
+#include "commands/lab/search/hunt/hunt.h"
 #include "commands/lab/search/internal.h"
 
 static void group_check_again(struct group *group, const struct scenario *drawn)

@@ -8,11 +8,11 @@
 #include "analysis/result/result.h"
 #include "analysis/text/assertion.h"
 #include "commands/cli/cli.h"
-#include "commands/lab/search/branches.h"
-#include "commands/lab/search/hunt.h"
+#include "commands/lab/search/hunt/hunt.h"
 #include "commands/lab/search/internal.h"
+#include "commands/lab/search/swarm/branches.h"
 #include "commands/study/experiment/experiment.h"
-#include "models/base/host_guard.h"
+#include "models/base/host/host_guard.h"
 #include "models/base/units.h"
 
 #define WRITE_EVERY_US (30 * G_USEC_PER_SEC)

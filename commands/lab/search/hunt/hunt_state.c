@@ -6,13 +6,13 @@
 
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
-#include "commands/lab/search/branches.h"
-#include "commands/lab/search/hunt.h"
+#include "commands/lab/search/hunt/hunt.h"
 #include "commands/lab/search/internal.h"
+#include "commands/lab/search/swarm/branches.h"
 #include "commands/study/folder/folder.h"
-#include "models/base/host_guard.h"
+#include "models/base/host/host_guard.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/world/models.h"
 
 /* ---- groups ---- */

@@ -5,10 +5,10 @@
  * cannot run a program. So this run has the same kinds of faults as `chaos`, but many, and crashes nodes at the moment
  * of each election. A majority is often down, so it has no `expect`: only guarantees and assertions can fail. */
 #include "commands/lab/search/internal.h"
-#include "commands/lab/search/value_range.h"
+#include "commands/lab/search/swarm/value_range.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/world/models.h"
 
 enum { STORMS = 2, ELECTIONS = 10 };

@@ -6,9 +6,9 @@
 
 #include "commands/study/trace/trace.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/tree.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/tree.h"
+#include "sim/scenario/yaml/value.h"
 
 static const struct place nowhere;
 

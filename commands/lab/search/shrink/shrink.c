@@ -3,10 +3,10 @@
  * the same cause (delta debugging). */
 
 #include "commands/lab/search/internal.h"
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 enum {
     ENDLESS_EVENTS = 200000, /* assumed for a run that does not end, to bound its candidates */

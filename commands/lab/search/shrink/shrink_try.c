@@ -7,7 +7,7 @@
 
 #include "commands/cli/cli.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum {
     SEEDS_MIN = 4, /* tried for each candidate */

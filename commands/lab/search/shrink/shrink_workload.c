@@ -5,7 +5,7 @@
 #include "commands/lab/search/internal.h"
 
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { RUNS_OF_SERVER = 300, RUNS_OF_CLUSTER = 60, PASSES_MAX = 4 };
 

@@ -2,7 +2,7 @@
 #include "commands/lab/search/internal.h"
 
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 static void values_add(GPtrArray *values, char *value, const char *current)
 {

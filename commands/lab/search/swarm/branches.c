@@ -1,7 +1,7 @@
 /* Lets `crashq hunt --swarm` try extra faults at rare states of a run (the trunk). It repeats the run (as the stem),
  * saves it at each chosen moment, and simulates several short continuations (futures) from there. A future that seems
  * to fail is run again from the start; see branches.h. */
-#include "commands/lab/search/branches.h"
+#include "commands/lab/search/swarm/branches.h"
 
 #include "commands/lab/search/internal.h"
 #include "models/base/units.h"

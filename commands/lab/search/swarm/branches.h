@@ -8,7 +8,7 @@
 #ifndef CRASHQ_SEARCH_BRANCHES_H
 #define CRASHQ_SEARCH_BRANCHES_H
 
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "sim/run/simulator.h"
 
 struct future {

@@ -1,6 +1,6 @@
 /* Coverage guidance for `crashq hunt --swarm`, as in a fuzzer: half of the seeds mutate an earlier scenario, preferably
  * one that reached rare code. A mark is a coverage point. A recipe is the list of seeds that generates a scenario. */
-#include "commands/lab/search/coverage_guide.h"
+#include "commands/lab/search/swarm/coverage_guide.h"
 
 #include <string.h>
 

@@ -7,7 +7,7 @@
 #ifndef CRASHQ_SEARCH_COVERAGE_GUIDE_H
 #define CRASHQ_SEARCH_COVERAGE_GUIDE_H
 
-#include "commands/lab/search/seed_recipe.h"
+#include "commands/lab/search/swarm/seed_recipe.h"
 #include "models/base/marks.h"
 
 #define GUIDE_ROUND_SEEDS 256

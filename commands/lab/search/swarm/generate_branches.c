@@ -3,11 +3,11 @@
  * repeats one. `struct branches` has all futures of a run; branches.c simulates them. */
 #include <string.h>
 
-#include "commands/lab/search/branches.h"
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/branches.h"
+#include "commands/lab/search/swarm/generator.h"
 #include "models/base/units.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { MOMENTS = 8, FUTURES_EACH = 3, FAULTS_MOST = 3 };
 #define START_NS (50 * NS_PER_MS) /* each step of the start is rare in its run, but all runs have it */

@@ -1,7 +1,7 @@
 /* Defines the templates (themes) of the random scenarios that `crashq hunt --swarm` gives to the model checker. Each
  * node, client and message multiplies the states, so the scenarios are small. Their faults come from the bounds under
  * `check`, which allow only some kinds each: the checker then reaches executions with several faults. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 
 const struct theme_range check_ranges[] = {
     {IN_SCENARIO, "check", "{}"},

@@ -3,10 +3,10 @@
  * frequent refusals. */
 #include <string.h>
 
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 /* ---- keys of which a mapping has only one ---- */
 

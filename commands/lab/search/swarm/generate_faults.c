@@ -11,10 +11,10 @@
  *     unrest    a member or its coordinator fails at each of several successive changes of a group
  *
  * Kinds, their targets and keys, and events come from their tables, so new ones take part. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 #include "sim/world/event.h"
 
 #define NODES_RANGE                                                                                                    \

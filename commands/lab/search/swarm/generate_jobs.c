@@ -1,5 +1,5 @@
 /* The swarm's ranges for dependencies, time limits and retries. Each theme combines them with the ranges of another. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 
 const struct theme_range failing_jobs[] = {
     {IN_SCENARIO, "model", "-"},

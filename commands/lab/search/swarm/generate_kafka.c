@@ -1,7 +1,7 @@
 /* Defines the templates (themes) for the random Kafka-style scenarios of `crashq hunt --swarm`. Each row gives the
  * possible values of a setting: "-|3*2" means the default or, three times as often, 2 (value_range.h).
  * generate_themes.c has the weight and the faults of each template. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 
 /* Kafka's rules together: in-sync sets fall below their minimum, crashed replicas return, and producers repeat. */
 const struct theme_range kafka_fences[] = {

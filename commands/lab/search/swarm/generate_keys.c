@@ -3,7 +3,7 @@
  * before them. */
 #include <string.h>
 
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 
 /* Queues are named q1, q2, ..., producers p1, p2, ... If there are controllers c1, c2, ..., consumers are w1, w2,
  * ... */

@@ -1,7 +1,7 @@
 /* Moves a few of the swarm's scenarios into a cluster of more than 16 nodes. The spare nodes s1, s2, ... come first, so
  * the queues and the named faults are on the highest numbers. This runs after the other keys have been drawn, so it
  * does not affect their values. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 
 /* Heartbeats grow with the square of the nodes, so most sizes only just exceed 16 or 32. */
 #define NODES_RANGE "294*-|4*<17..20>|<33..35>|64"

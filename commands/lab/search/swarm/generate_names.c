@@ -3,10 +3,10 @@
  * draw_*.c. The keys that the user has fixed are not checked yet, so a value of the wrong type counts as missing. */
 #include <string.h>
 
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 #include "models/base/check.h"
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/value.h"
 
 /* Messages of all producers in a run. Many short runs find more than a few long ones. */
 #define MESSAGES_RANGE "<3..30>|7*<30..800>"

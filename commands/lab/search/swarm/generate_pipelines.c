@@ -1,6 +1,6 @@
 /* The swarm's themes for pipelines, shared deduplication stores and full queues. Consumer k reads queue k, and
  * publishes to the next one. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 
 const struct theme_range pipelines[] = {
     {IN_SCENARIO, "model", "-"},

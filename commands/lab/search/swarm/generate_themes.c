@@ -2,7 +2,7 @@
  * five or six settings at once, which independent random choices seldom give. So most scenarios have a theme: it
  * replaces the possible values (ranges) of a few keys, and begins the faults with its own repeated ones (storms). All
  * other keys keep the ranges of the table of keys. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 
 /* Hundreds of elections over slow links and disks. Nodes return before the frames to them have arrived. */
 static const struct theme_range elections[] = {

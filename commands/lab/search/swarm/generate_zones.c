@@ -1,6 +1,6 @@
 /* Adds zones to some of the swarm's scenarios, and aims some of their random faults at zones. This runs after all other
  * keys have been drawn, so it does not affect their values. */
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 #include "sim/scenario/zones.h"
 
 #define ZONES_RANGE "36*-|2|2*3"

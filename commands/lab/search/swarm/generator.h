@@ -6,8 +6,8 @@
 #ifndef CRASHQ_SEARCH_GENERATOR_H
 #define CRASHQ_SEARCH_GENERATOR_H
 
-#include "commands/lab/search/swarm.h"
-#include "commands/lab/search/value_range.h"
+#include "commands/lab/search/swarm/swarm.h"
+#include "commands/lab/search/swarm/value_range.h"
 
 struct theme_range {
     enum key_place place;

@@ -1,7 +1,7 @@
 /* A recipe is the list of seeds from which `crashq hunt --swarm` generates a scenario, such as "17 402 911". The first
  * seed makes all random decisions, and each later one remakes about an eighth of them. This file finds the seed for a
  * decision, and prints and parses recipes. */
-#include "commands/lab/search/seed_recipe.h"
+#include "commands/lab/search/swarm/seed_recipe.h"
 
 #include <glib.h>
 

@@ -1,15 +1,15 @@
 /* Generates a random scenario for `crashq hunt --swarm` as a YAML tree, and loads it. If the loader refuses
  * random values, only those are drawn again. If it refuses a value that the user has fixed, such as `kill: n5` with
  * three nodes, everything is drawn again. */
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 
 #include <string.h>
 
-#include "commands/lab/search/generator.h"
+#include "commands/lab/search/swarm/generator.h"
 #include "models/base/digest.h"
 #include "models/base/units.h"
-#include "sim/scenario/value.h"
-#include "sim/world/shape.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/world/shape/shape.h"
 
 enum {
     ATTEMPTS_MAX = 1000,

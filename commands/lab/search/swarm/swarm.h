@@ -6,9 +6,9 @@
 #ifndef CRASHQ_SEARCH_SWARM_H
 #define CRASHQ_SEARCH_SWARM_H
 
-#include "commands/lab/search/seed_recipe.h"
+#include "commands/lab/search/swarm/seed_recipe.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 struct swarm {
     /* A part of a scenario, from scenario_read_tree(). Its values and lists stay as they are. Its queues, exchanges and

@@ -1,6 +1,6 @@
 /* Picks a random value for a setting in `crashq hunt --swarm`, from a pattern (range) such as "never|3*<1..50>ms".
  * value_range.h has the syntax. `rng` is a stream of random numbers. */
-#include "commands/lab/search/value_range.h"
+#include "commands/lab/search/swarm/value_range.h"
 
 #include <string.h>
 

@@ -14,7 +14,7 @@
 #include <glib.h>
 
 #include "models/base/draw.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 /* Appends the value of <name>. False: the scenario has none, so the key is left out. */
 typedef bool (*range_namer)(const void *context, const char *name, struct stream *rng, GString *to);

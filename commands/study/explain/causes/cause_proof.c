@@ -10,17 +10,17 @@
  *
  * One repetition answers for all harms that are settled when it stops. The searches for a timeout and a limit follow,
  * because they share the budget (trials.h) and matter less. */
-#include "commands/study/explain/cause_proof.h"
+#include "commands/study/explain/causes/cause_proof.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/timeline.h"
-#include "commands/study/explain/dependency_reasons.h"
+#include "analysis/measures/series/timeline.h"
 #include "commands/study/explain/explain.h"
+#include "commands/study/explain/reasons/dependency_reasons.h"
 #include "models/base/units.h"
 #include "sim/run/limits.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/zones.h"
 
 enum {

@@ -7,7 +7,7 @@
 #ifndef CRASHQ_CAUSE_PROOF_H
 #define CRASHQ_CAUSE_PROOF_H
 
-#include "commands/study/explain/loss_event.h"
+#include "commands/study/explain/causes/loss_event.h"
 #include "commands/study/runs/runs.h"
 
 #define AMOUNT_UNKNOWN (-1)

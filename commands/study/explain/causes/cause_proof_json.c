@@ -3,12 +3,12 @@
 #include <math.h>
 
 #include "analysis/jobs/totals.h"
-#include "analysis/measures/job_measures.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
+#include "analysis/measures/workers/job_measures.h"
 #include "analysis/result/json.h"
 #include "analysis/text/severity.h"
 #include "commands/cli/cli.h"
-#include "commands/study/explain/cause_proof.h"
+#include "commands/study/explain/causes/cause_proof.h"
 #include "commands/study/explain/explain.h"
 #include "sim/scenario/logs.h"
 

@@ -1,11 +1,11 @@
 /* See design_costs.h. */
-#include "commands/study/explain/design_costs.h"
+#include "commands/study/explain/causes/design_costs.h"
 
 #include "analysis/result/json.h"
 #include "analysis/text/score_rows.h"
 #include "commands/study/explain/explain.h"
-#include "sim/scenario/settings.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/settings.h"
+#include "sim/scenario/yaml/value.h"
 
 enum {
     VARIANTS_TRIED_MAX = 3, /* for each setting */

@@ -4,11 +4,11 @@
 #include <math.h>
 
 #include "analysis/jobs/totals.h"
-#include "analysis/measures/job_measures.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/measures/thresholds.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/workers/job_measures.h"
 #include "analysis/text/severity.h"
-#include "commands/study/explain/cause_proof.h"
+#include "commands/study/explain/causes/cause_proof.h"
 #include "commands/study/explain/explain.h"
 #include "models/base/units.h"
 

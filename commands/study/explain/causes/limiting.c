@@ -1,5 +1,5 @@
 /* See limiting.h. */
-#include "commands/study/explain/limiting.h"
+#include "commands/study/explain/causes/limiting.h"
 
 #include <math.h>
 
@@ -7,8 +7,8 @@
 #include "analysis/text/score_rows.h"
 #include "commands/study/explain/explain.h"
 #include "sim/run/limits.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/settings.h"
+#include "sim/scenario/keys/settings.h"
+#include "sim/scenario/yaml/path_patterns.h"
 
 enum {
     RERUNS_MAX = 2,      /* of one experiment */

@@ -1,7 +1,7 @@
 /* Only the end of a run shows which messages are lost, because a consumer can still finish one that the broker has
  * forgotten. So the run is repeated with an oracle that follows the lost message. The observation at which that message
  * breaks durability is the event. Losses that break nothing, such as by a TTL, are classified by the measures. */
-#include "commands/study/explain/loss_event.h"
+#include "commands/study/explain/causes/loss_event.h"
 
 #include "commands/study/explain/explain.h"
 #include "models/base/units.h"

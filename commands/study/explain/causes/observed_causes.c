@@ -3,8 +3,8 @@
  * A fault is the cause of a backlog if it is the only suspect and hit all consumers of the queue, if delivery stopped
  * for just that long, and if the consumers then caught up. The load must be steady, because otherwise a peak could have
  * caused the outage too. */
-#include "analysis/measures/timeline.h"
-#include "commands/study/explain/cause_proof.h"
+#include "analysis/measures/series/timeline.h"
+#include "commands/study/explain/causes/cause_proof.h"
 
 /* Consumers that need longer to catch up are so busy that they can also fall behind by chance. */
 enum { CATCH_UP_PER_STOP_MAX = 3 };

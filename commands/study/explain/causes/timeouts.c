@@ -7,17 +7,17 @@
 #include <math.h>
 #include <string.h>
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/text/measure_names.h"
 #include "analysis/text/severity.h"
-#include "commands/study/explain/cause_proof.h"
+#include "commands/study/explain/causes/cause_proof.h"
 #include "commands/study/explain/explain.h"
 #include "models/base/units.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/setting_names.h"
-#include "sim/scenario/settings.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/settings.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/profiles/setting_names.h"
+#include "sim/scenario/yaml/value.h"
 
 #define ALIKE 1.25 /* two waits within this factor can both have ended an outage */
 #define OFF "0s"

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_EXPLAIN_TIMEOUTS_H
 #define CRASHQ_EXPLAIN_TIMEOUTS_H
 
-#include "commands/study/explain/trials.h"
+#include "commands/study/explain/trials/trials.h"
 
 #define TIMEOUT_LONG_NS (5 * NS_PER_S) /* a shorter outage is not worth a trial */
 

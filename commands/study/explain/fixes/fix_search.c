@@ -7,15 +7,15 @@
  *   3. Each change without which it still holds is dropped, and the rest must pass fresh seeds. A seed that refutes it
  *      is known from then on, and step 2 is repeated, because that seed may need a change that was dropped.
  *   4. If none is confirmed, the search goes on from the closest plan, with its failing run as the witness. */
-#include "commands/study/explain/fix_search.h"
+#include "commands/study/explain/fixes/fix_search.h"
 
 #include "analysis/result/json.h"
-#include "commands/study/explain/fix_stress.h"
-#include "commands/study/explain/loss_reasons.h"
-#include "commands/study/explain/symptoms.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/scale.h"
-#include "sim/scenario/settings.h"
+#include "commands/study/explain/fixes/fix_stress.h"
+#include "commands/study/explain/fixes/symptoms.h"
+#include "commands/study/explain/reasons/loss_reasons.h"
+#include "sim/scenario/keys/settings.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/variants/scale.h"
 
 enum {
     FRESH_EVENTS = 600000, /* for the fresh seeds of one plan, within the next two */

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_EXPLAIN_FIX_SEARCH_H
 #define CRASHQ_EXPLAIN_FIX_SEARCH_H
 
-#include "commands/study/explain/trials.h"
+#include "commands/study/explain/trials/trials.h"
 
 struct seed_counts { /* of a command */
     guint64 first, runs, failed;

@@ -3,13 +3,13 @@
  *
  *   - The expectations that it has fixed still hold. Only those about time may give way to a longer fault.
  *   - Whatever else fails also fails in the harder scenario without the plan, by about as much or more. */
-#include "commands/study/explain/fix_stress.h"
+#include "commands/study/explain/fixes/fix_stress.h"
 
 #include "analysis/text/measure_traits.h"
-#include "commands/study/explain/stress_sets.h"
-#include "commands/study/explain/symptoms.h"
-#include "sim/scenario/settings.h"
-#include "sim/scenario/value.h"
+#include "commands/study/explain/fixes/stress_sets.h"
+#include "commands/study/explain/fixes/symptoms.h"
+#include "sim/scenario/keys/settings.h"
+#include "sim/scenario/yaml/value.h"
 
 #define LOAD_MARGIN 1.1
 enum {

@@ -3,8 +3,8 @@
 #ifndef CRASHQ_EXPLAIN_FIX_STRESS_H
 #define CRASHQ_EXPLAIN_FIX_STRESS_H
 
-#include "commands/study/explain/moves.h"
-#include "commands/study/explain/trials.h"
+#include "commands/study/explain/fixes/moves.h"
+#include "commands/study/explain/trials/trials.h"
 
 enum { LONGER = 2 /* times as long, for the run and for its faults */, STRESS_SEEDS_MAX = 3 };
 

@@ -1,13 +1,13 @@
 /* See moves.h. The smallest change that passes would leave no margin, so quantities move in large steps. */
-#include "commands/study/explain/moves.h"
+#include "commands/study/explain/fixes/moves.h"
 
 #include <math.h>
 
 #include "analysis/result/json.h"
-#include "sim/scenario/evidence.h"
-#include "sim/scenario/setting_names.h"
-#include "sim/scenario/settings.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/settings.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/profiles/setting_names.h"
+#include "sim/scenario/yaml/value.h"
 
 enum { STEPS = 3, NODES_LEAST = 3 };
 #define MARGIN 1.25                     /* a value must also pass if it is this much closer to the old one */

@@ -1,10 +1,10 @@
-/* Proposes changes of the keys that users can choose (sim/scenario/choices.h). A move takes one key in one direction,
- * in all queues or groups that have it. It never uses a setting that the profile's broker lacks. */
+/* Proposes changes of the keys that users can choose (sim/scenario/keys/choices.h). A move takes one key in one
+ * direction, in all queues or groups that have it. It never uses a setting that the profile's broker lacks. */
 #ifndef CRASHQ_EXPLAIN_MOVES_H
 #define CRASHQ_EXPLAIN_MOVES_H
 
 #include "commands/study/runs/runs.h"
-#include "sim/scenario/choices.h"
+#include "sim/scenario/keys/choices.h"
 
 struct change {
     char *path, *from, *to;

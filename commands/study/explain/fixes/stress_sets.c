@@ -1,11 +1,11 @@
 /* See stress_sets.h. */
-#include "commands/study/explain/stress_sets.h"
+#include "commands/study/explain/fixes/stress_sets.h"
 
 #include "models/base/units.h"
-#include "sim/scenario/path.h"
-#include "sim/scenario/settings.h"
-#include "sim/scenario/value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/settings.h"
+#include "sim/scenario/yaml/path.h"
+#include "sim/scenario/yaml/value.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static const char *const length_keys[] = {"for", "restart", "duration", "mttr", NULL};
 static const char *const spacing_keys[] = {"at", "every", "from", "until", "mtbf", NULL};

@@ -3,7 +3,7 @@
 #ifndef CRASHQ_EXPLAIN_STRESS_SETS_H
 #define CRASHQ_EXPLAIN_STRESS_SETS_H
 
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* Multiplies the rate of each producer. If one has a file or a closed loop, it also multiplies the work of each job. */
 void load_raise(GPtrArray *sets, const struct tree_node *written, double factor);

@@ -1,15 +1,15 @@
 /* See survey.h. Each move (moves.h) is tried on one seed, and on all seeds if it changes the goal there. The best ones
  * are then tried in pairs, and the fix that `crashq run` would offer joins them. Unlike a fix, a row may weaken a
  * guarantee or finish less work; it is then marked. */
-#include "commands/study/explain/survey.h"
+#include "commands/study/explain/fixes/survey.h"
 
 #include <math.h>
 
 #include "analysis/result/json.h"
 #include "analysis/text/measure_traits.h"
-#include "commands/study/explain/fix_search.h"
-#include "commands/study/explain/symptoms.h"
-#include "sim/scenario/evidence.h"
+#include "commands/study/explain/fixes/fix_search.h"
+#include "commands/study/explain/fixes/symptoms.h"
+#include "sim/scenario/profiles/evidence.h"
 
 enum { PAIRED_MAX = 4 };
 #define EFFECT_LEAST 0.1 /* of the current value, or of the gap between a share and 100 % */

@@ -1,13 +1,13 @@
 /* See symptoms.h. */
-#include "commands/study/explain/symptoms.h"
+#include "commands/study/explain/fixes/symptoms.h"
 
 #include <math.h>
 
 #include "analysis/result/json.h"
 #include "analysis/text/loss_gaps.h"
 #include "analysis/text/measure_traits.h"
-#include "commands/study/explain/loss_reasons.h"
-#include "commands/study/explain/reasons_json.h"
+#include "commands/study/explain/reasons/loss_reasons.h"
+#include "commands/study/explain/reasons/reasons_json.h"
 
 #define WEAKER 0.9
 #define STATE_SHARE_LEAST 0.1 /* of the time of the slowest jobs */

@@ -4,7 +4,7 @@
 #define CRASHQ_EXPLAIN_SYMPTOMS_H
 
 #include "analysis/text/score_rows.h"
-#include "commands/study/explain/moves.h"
+#include "commands/study/explain/fixes/moves.h"
 
 struct symptoms {
     const struct scenario *scenario;

@@ -1,5 +1,5 @@
 /* Derives the reasons about dependencies and repeated work, such as `storm` and `bottleneck`, from the measures. */
-#include "commands/study/explain/dependency_reasons.h"
+#include "commands/study/explain/reasons/dependency_reasons.h"
 
 #include <math.h>
 

@@ -2,7 +2,7 @@
 #ifndef CRASHQ_EXPLAIN_DEPENDENCY_REASONS_H
 #define CRASHQ_EXPLAIN_DEPENDENCY_REASONS_H
 
-#include "commands/study/explain/reasons_json.h"
+#include "commands/study/explain/reasons/reasons_json.h"
 #include "sim/scenario/scenario.h"
 
 /* A dependency of the queue that was saturated for most of the queue's delivery outage. NULL: there is none. */

@@ -1,8 +1,8 @@
 /* See duplicate_reasons.h. */
-#include "commands/study/explain/duplicate_reasons.h"
+#include "commands/study/explain/reasons/duplicate_reasons.h"
 
 #include "analysis/result/json.h"
-#include "commands/study/explain/queue_run.h"
+#include "commands/study/explain/reasons/queue_run.h"
 #include "models/base/units.h"
 
 /* Whether there are duplicates, and all are in active queues whose consumers recognise none. With `privately`,

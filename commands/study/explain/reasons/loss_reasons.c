@@ -1,11 +1,11 @@
 /* See loss_reasons.h. A gap is a way in which a configuration can lose a message, given the injected faults. It is the
  * reason of a loss only if it is the sole gap that fits each lost message of each run. Remedies close all gaps, because
  * a message that passes one can still fall into the next. */
-#include "commands/study/explain/loss_reasons.h"
+#include "commands/study/explain/reasons/loss_reasons.h"
 
 #include "analysis/result/json.h"
 #include "analysis/text/loss_gaps.h"
-#include "commands/study/explain/queue_run.h"
+#include "commands/study/explain/reasons/queue_run.h"
 #include "sim/world/models.h"
 
 /* ---- gaps: sets have a bit for each enum loss_gap ---- */

@@ -1,8 +1,8 @@
 /* See majority.h. */
-#include "commands/study/explain/majority.h"
+#include "commands/study/explain/reasons/majority.h"
 
-#include "analysis/measures/censored_text.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/censoring/censored_text.h"
+#include "analysis/measures/series/timeline.h"
 
 enum { SAMPLES = 16 }; /* evenly spaced times of an outage */
 

@@ -1,14 +1,14 @@
-#include "commands/study/explain/outage_reasons.h"
+#include "commands/study/explain/reasons/outage_reasons.h"
 
 #include <math.h>
 
-#include "analysis/measures/censored_text.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/censoring/censored_text.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/text/score_rows.h"
 #include "commands/study/explain/explain.h"
-#include "commands/study/explain/majority.h"
-#include "sim/scenario/keys.h"
+#include "commands/study/explain/reasons/majority.h"
+#include "sim/scenario/keys/keys.h"
 
 /* ---- the parts of a failover ---- */
 

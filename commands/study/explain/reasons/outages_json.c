@@ -3,14 +3,14 @@
 #include <math.h>
 #include <string.h>
 
+#include "analysis/measures/series/timeline.h"
 #include "analysis/measures/thresholds.h"
-#include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/result/result.h"
 #include "analysis/text/measure_names.h"
 #include "commands/study/explain/explain.h"
-#include "commands/study/explain/reasons_json.h"
-#include "sim/scenario/keys.h"
+#include "commands/study/explain/reasons/reasons_json.h"
+#include "sim/scenario/keys/keys.h"
 
 struct found_outage {
     const struct run_result *run;

@@ -1,9 +1,9 @@
 /* See queue_run.h. */
-#include "commands/study/explain/queue_run.h"
+#include "commands/study/explain/reasons/queue_run.h"
 
 #include <math.h>
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/text/severity.h"
 
 double queue_run_value(const void *source, const char *measure)

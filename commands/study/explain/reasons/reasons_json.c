@@ -1,26 +1,26 @@
 /* Writes the member `reasons` of result.json: the phases of a failover, why messages were lost or duplicated, and the
  * settings that prevent a loss. It repeats no run, so each configuration of a comparison or a sweep has it, too. */
-#include "commands/study/explain/reasons_json.h"
+#include "commands/study/explain/reasons/reasons_json.h"
 
 #include <math.h>
 
 #include "analysis/jobs/totals.h"
-#include "analysis/measures/censored_text.h"
+#include "analysis/measures/censoring/censored_text.h"
+#include "analysis/measures/series/timeline.h"
 #include "analysis/measures/thresholds.h"
-#include "analysis/measures/timeline.h"
 #include "analysis/result/json.h"
 #include "analysis/text/score_rows.h"
-#include "commands/study/explain/dependency_reasons.h"
-#include "commands/study/explain/duplicate_reasons.h"
 #include "commands/study/explain/explain.h"
-#include "commands/study/explain/loss_reasons.h"
-#include "commands/study/explain/outage_reasons.h"
-#include "commands/study/explain/stages_json.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/path_patterns.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/scale.h"
-#include "sim/scenario/tree.h"
+#include "commands/study/explain/reasons/dependency_reasons.h"
+#include "commands/study/explain/reasons/duplicate_reasons.h"
+#include "commands/study/explain/reasons/loss_reasons.h"
+#include "commands/study/explain/reasons/outage_reasons.h"
+#include "commands/study/explain/reasons/stages_json.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/variants/scale.h"
+#include "sim/scenario/yaml/path_patterns.h"
+#include "sim/scenario/yaml/tree.h"
 #include "sim/scenario/zones.h"
 
 /* ---- overload ---- */

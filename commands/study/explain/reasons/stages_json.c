@@ -1,5 +1,5 @@
 /* Finds the first stage that repeated work, and a stage whose backlog grew while it waited to publish. */
-#include "commands/study/explain/stages_json.h"
+#include "commands/study/explain/reasons/stages_json.h"
 
 #include "analysis/measures/thresholds.h"
 #include "analysis/result/json.h"

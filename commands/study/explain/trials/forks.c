@@ -1,5 +1,5 @@
 /* See forks.h. */
-#include "commands/study/explain/forks.h"
+#include "commands/study/explain/trials/forks.h"
 
 #include "analysis/measures/outages.h"
 #include "analysis/measures/recorder_copy.h"

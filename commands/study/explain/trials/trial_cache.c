@@ -1,10 +1,10 @@
 /* See trial_cache.h. */
-#include "commands/study/explain/trial_cache.h"
+#include "commands/study/explain/trials/trial_cache.h"
 
-#include "sim/scenario/formats.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/loading.h"
-#include "sim/scenario/partition_groups.h"
+#include "sim/scenario/sections/partition_groups.h"
+#include "sim/scenario/spellings/formats.h"
 
 struct trial_cache {
     const struct scenario *scenario;

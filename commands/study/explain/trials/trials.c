@@ -1,11 +1,11 @@
 /* See trials.h. */
-#include "commands/study/explain/trials.h"
+#include "commands/study/explain/trials/trials.h"
 
 #include <math.h>
 
-#include "commands/study/explain/trial_cache.h"
+#include "commands/study/explain/trials/trial_cache.h"
 #include "models/base/host.h"
-#include "models/base/host_thread.h"
+#include "models/base/host/host_thread.h"
 
 enum {
     USUAL_EVENTS = 5 * LONG_RUN_EVENTS, /* the usual budget of all trials */

@@ -7,7 +7,7 @@
 #ifndef CRASHQ_EXPLAIN_TRIALS_H
 #define CRASHQ_EXPLAIN_TRIALS_H
 
-#include "commands/study/explain/forks.h"
+#include "commands/study/explain/trials/forks.h"
 
 #define LONG_RUN_EVENTS 2000000u /* a few seconds */
 

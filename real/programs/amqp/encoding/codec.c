@@ -1,5 +1,5 @@
 /* Encodes and decodes AMQP 0-9-1 frames with librabbitmq, for `crashq serve`. A packet is one such frame. */
-#include "real/programs/amqp/codec.h"
+#include "real/programs/amqp/encoding/codec.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* Reads and builds AMQP field tables, such as queue arguments and message headers, for `crashq serve`. */
-#include "real/programs/amqp/fields.h"
+#include "real/programs/amqp/encoding/fields.h"
 
 #include <inttypes.h>
 #include <string.h>

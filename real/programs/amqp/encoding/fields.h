@@ -3,7 +3,7 @@
 #ifndef CRASHQ_AMQP_FIELDS_H
 #define CRASHQ_AMQP_FIELDS_H
 
-#include "real/programs/amqp/codec.h"
+#include "real/programs/amqp/encoding/codec.h"
 
 bool bytes_spell(amqp_bytes_t bytes, const char *text);
 

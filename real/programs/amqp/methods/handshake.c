@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "real/programs/amqp/admin.h"
+#include "real/programs/amqp/encoding/protocol_names.h"
 #include "real/programs/amqp/internal.h"
-#include "real/programs/amqp/protocol_names.h"
 #include "sim/scenario/version.h"
 
 static amqp_table_t server_properties(amqp_pool_t *pool, const char *version)

@@ -5,7 +5,7 @@ import pathlib
 
 import pytest
 
-TESTS = pathlib.Path(__file__).parents[2]
+TESTS = pathlib.Path(__file__).parents[3]
 
 
 def test_the_bars_have_the_time_in_each_state(crashq):

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "analysis/measures/comparison.h"
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/text/numbers.h"
 
 enum { RUNS = 10 };

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/statistics/statistics.h"
 #include "models/base/units.h"
 #include "tests/analysis/measures/one_measure.h"

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "analysis/measures/erased_records.h"
+#include "analysis/measures/messages/erased_records.h"
 
 /* A leader begins at `first`, and its records up to `end` are confirmed and processed. */
 static void lead(struct erasures *erasures, uint64_t term, uint64_t last_term, uint64_t first, uint64_t end)

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/measures/availability.h"
+#include "analysis/measures/outages/availability.h"
 #include "models/base/units.h"
 
 /* Ten requests a second for `seconds`; those of seconds [from, until) fail. */

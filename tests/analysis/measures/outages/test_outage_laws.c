@@ -2,7 +2,7 @@
  * SEEDS=1000 tests more systems, and SEED=7 only that one. */
 #include <math.h>
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/text/numbers.h"
 #include "models/base/units.h"
 #include "tests/theory/seeds.h"

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/measures/histogram.h"
+#include "analysis/measures/series/histogram.h"
 #include "models/base/draw.h"
 
 static int64_t histogram_percentile_ns(struct histogram *histogram, uint32_t per_100k)

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/measures/intervals.h"
+#include "analysis/measures/series/intervals.h"
 
 static struct intervals set_of(const uint64_t *numbers, size_t count)
 {

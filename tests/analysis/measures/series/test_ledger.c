@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "analysis/measures/ledger.h"
+#include "analysis/measures/series/ledger.h"
 
 static void close_message(struct ledger *ledger, uint64_t sequence)
 {

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "analysis/measures/measures.h"
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "models/base/units.h"
 
 static const struct fault_kind kind = {.scope = FAULT_OF_ACTORS}, groups = {.scope = FAULT_OF_GROUPS},

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "analysis/result/claims.h"
-#include "analysis/result/run_groups.h"
+#include "analysis/result/comparison/claims.h"
+#include "analysis/result/scorecard/run_groups.h"
 
 enum { GRIDS = 600, AXES = 3, VALUES_MAX = 5, RUNS = 8 };
 

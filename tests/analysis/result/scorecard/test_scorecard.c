@@ -7,8 +7,8 @@
 #include <math.h>
 
 #include "analysis/result/result.h"
-#include "analysis/result/score_ranking.h"
-#include "analysis/result/scorecard.h"
+#include "analysis/result/scorecard/score_ranking.h"
+#include "analysis/result/scorecard/scorecard.h"
 
 static void assert_words(char *words, const char *expected)
 {

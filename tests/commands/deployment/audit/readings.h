@@ -4,7 +4,7 @@
 
 #include "tests/commands/deployment/audit/audited.h"
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { READING_FILES_MAX = 4 };
 

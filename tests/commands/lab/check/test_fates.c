@@ -10,12 +10,12 @@
 
 #include "analysis/text/judgement.h"
 #include "commands/lab/search/internal.h"
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "commands/study/trace/trace.h"
 #include "models/base/host.h"
 #include "models/base/units.h"
-#include "sim/scenario/keys.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/world/blocks.h"
 
 enum { EVENTS_MAX = 30000, STATES_MAX = 30000, RUNS = 20, UNSAMPLED = 1000 };

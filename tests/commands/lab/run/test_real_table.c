@@ -10,7 +10,7 @@
 #include <cmocka.h>
 #include <glib/gstdio.h>
 
-#include "analysis/result/matrix.h"
+#include "analysis/result/comparison/matrix.h"
 #include "commands/cli/cli.h"
 #include "commands/study/runs/runs.h"
 #include "commands/study/trace/trace.h"

@@ -10,7 +10,7 @@
 #include "commands/lab/search/search.h"
 #include "commands/study/trace/trace.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/tree.h"
+#include "sim/scenario/yaml/tree.h"
 
 static guint boots;
 

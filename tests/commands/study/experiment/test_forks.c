@@ -10,7 +10,7 @@
 
 #include "analysis/measures/recorder_copy.h"
 #include "commands/lab/search/internal.h"
-#include "commands/study/explain/cause_proof.h"
+#include "commands/study/explain/causes/cause_proof.h"
 #include "commands/study/explain/explain.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"

@@ -7,7 +7,7 @@
 /* cmocka.h requires the headers above */
 #include <cmocka.h>
 
-#include "analysis/measures/latency_bins.h"
+#include "analysis/measures/messages/latency_bins.h"
 #include "analysis/measures/recorder_copy.h"
 #include "commands/study/experiment/experiment.h"
 #include "commands/study/runs/runs.h"

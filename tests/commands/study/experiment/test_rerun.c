@@ -8,9 +8,9 @@
 
 #include <string.h>
 
-#include "analysis/measures/timeline.h"
+#include "analysis/measures/series/timeline.h"
 #include "commands/study/experiment/experiment.h"
-#include "commands/study/explain/cause_proof.h"
+#include "commands/study/explain/causes/cause_proof.h"
 #include "models/base/units.h"
 #include "sim/scenario/load.h"
 

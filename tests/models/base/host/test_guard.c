@@ -12,7 +12,7 @@
 #include <cmocka.h>
 
 #include "models/base/host.h"
-#include "models/base/host_guard.h"
+#include "models/base/host/host_guard.h"
 #include "models/base/units.h"
 
 static void crash(void *context)

@@ -1,6 +1,6 @@
 /* A full send window: no frame is sent, lost or reordered. */
-#include "broker_host.h"
 #include "models/broker/broker_block.h"
+#include "tests/models/broker/broker_host.h"
 
 static void confirms_wait_in_order_until_the_window_opens(void **state)
 {

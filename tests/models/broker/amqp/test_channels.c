@@ -1,6 +1,6 @@
 /* Channels, consumers, and messages that enter several queues. */
-#include "broker_host.h"
 #include "models/broker/broker_block.h"
+#include "tests/models/broker/broker_host.h"
 
 static struct frame on_channel(struct frame frame, uint16_t channel, uint16_t consumer)
 {

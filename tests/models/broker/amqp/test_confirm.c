@@ -1,5 +1,5 @@
 /* Publisher confirms are promises, so they are sent only when the record is safe. */
-#include "broker_host.h"
+#include "tests/models/broker/broker_host.h"
 
 static void a_publish_is_confirmed_only_after_its_fsync(void **state)
 {

@@ -1,8 +1,8 @@
 /* Queues, exchanges and bindings come and go in a cluster of three running nodes. */
-#include "cluster_host.h"
 #include "models/base/draw.h"
 #include "models/broker/broker_block.h"
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
+#include "tests/models/broker/cluster_host.h"
 
 enum { NODES = 3, QUEUES = 48, EVENTS = 7, PUBLISHER = 0, CONSUMER = 1 };
 enum { SINGLE, PASSIVE, QUORUM, MODES }; /* the mode of a queue is its number modulo MODES */

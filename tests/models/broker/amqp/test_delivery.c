@@ -1,5 +1,5 @@
 /* Deliveries, acknowledgements and requeued messages: order, prefetch, positions, flags. */
-#include "broker_host.h"
+#include "tests/models/broker/broker_host.h"
 
 static struct host *host_with_messages(uint64_t count)
 {

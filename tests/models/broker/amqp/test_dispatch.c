@@ -1,6 +1,6 @@
 /* Which consumer gets the next message, policy by policy. */
-#include "broker_host.h"
 #include "models/base/draw.h"
+#include "tests/models/broker/broker_host.h"
 
 #define SLOTS 130 /* three words of a slot set */
 

@@ -1,5 +1,5 @@
 /* The requests of clients: get, count, purge, cancel, qos and close. Queues whose numbers are used again. */
-#include "policy_cluster.h"
+#include "tests/models/broker/policy_cluster.h"
 
 static void a_get_takes_one_message_and_tells_how_many_are_left(void **state)
 {

@@ -1,5 +1,5 @@
 /* Priorities, the single active consumer, and the timeouts of consumers. */
-#include "policy_cluster.h"
+#include "tests/models/broker/policy_cluster.h"
 
 static void publishes_priorities(struct lab *lab, const char *digits)
 {

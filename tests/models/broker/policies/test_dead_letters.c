@@ -1,5 +1,5 @@
 /* Dead letters, at most and at least once. */
-#include "policy_cluster.h"
+#include "tests/models/broker/policy_cluster.h"
 
 static void each_reason_but_a_purge_makes_a_dead_letter(void **state)
 {

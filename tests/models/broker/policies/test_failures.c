@@ -1,6 +1,6 @@
 /* Failed deliveries and the delivery limit. Message 1 is rejected, or lost with its consumer, again and again. */
-#include "broker_host.h"
-#include "cluster_host.h"
+#include "tests/models/broker/broker_host.h"
+#include "tests/models/broker/cluster_host.h"
 
 #define REJECTED (FRAME_NEGATIVE | FRAME_REQUEUE)
 

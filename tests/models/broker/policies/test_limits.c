@@ -1,5 +1,5 @@
 /* Messages expire, queues overflow, and alarms block publishers. */
-#include "policy_cluster.h"
+#include "tests/models/broker/policy_cluster.h"
 
 static void publishes_with_ttl(struct lab *lab, uint64_t ms)
 {

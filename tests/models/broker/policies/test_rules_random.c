@@ -2,7 +2,7 @@
  * confirmed message vanishes without a reason, and nothing is left over. An argument gives the number of seeds. */
 #include "models/base/digest.h"
 #include "models/broker/policy_state.h"
-#include "policy_cluster.h"
+#include "tests/models/broker/policy_cluster.h"
 
 enum { CHANNELS = 2, MOVES = 400 };
 

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "models/base/draw.h"
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 
 enum { WORDS = 8, QUEUES = 20, BYTES = 1 << 16 };
 

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 
 enum { BYTES = 1 << 16, QUEUES = 8 };
 enum { HEADERS, TOPIC, DIRECT, REST };                   /* exchanges */

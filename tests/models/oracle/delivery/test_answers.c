@@ -1,5 +1,5 @@
 /* Answers and deliveries of a queue on one node: one-answer, and at rest answered and delivered. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 static void send_many(struct oracle_host *host, uint64_t first, uint64_t last)
 {

@@ -1,6 +1,6 @@
 /* Automatic acknowledgements: a node settles a message when it sends it, but the consumer has it only when it
  * arrives. A confirmed message that never arrives is lost. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 enum { SLOT = 2 * N1 };
 

@@ -1,5 +1,5 @@
 /* The confirm rules of an active queue, whose producer WEB has a connection to each of three replicas. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 enum { ALL_CONNECTED = 0, ONE = 1, MAJORITY = 2 };
 

@@ -1,5 +1,5 @@
 /* Deliveries: no-phantom, fifo and prefetch. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 /* ---- no-phantom ---- */
 

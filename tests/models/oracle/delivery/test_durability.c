@@ -1,5 +1,5 @@
 /* Durability: histories that keep every confirmed message, and the smallest ones that lose one. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 static uint32_t units_in_use(const struct oracle_host *host)
 {

@@ -3,7 +3,7 @@
  *   w h   a message leaves for the worker or the helper     W H   its oldest open delivery is answered
  *   .     the node reports as many open deliveries as that  +     it reports one more, which has not left yet
  *   b     the window to the helper is full */
-#include "audit_host.h"
+#include "tests/models/oracle/audit_host.h"
 
 struct tale {
     struct oracle_host *host;

@@ -1,5 +1,5 @@
 /* No duplicate: a consumer that removes duplicates processes each message exactly once. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 static struct oracle_host *dedupe_new(void)
 {

@@ -1,5 +1,5 @@
 /* Redelivered: a message may be delivered without the redelivered flag once. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 static void the_first_delivery_needs_no_flag(void **state)
 {

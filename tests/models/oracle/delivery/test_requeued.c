@@ -1,6 +1,6 @@
 /* Fifo after a requeue: a requeued message stands in front of later ones, so it must be delivered before them.
  * Deliveries that were under way already may arrive first. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 #define REQUEUE (FRAME_NEGATIVE | FRAME_REQUEUE)
 

@@ -1,5 +1,5 @@
 /* Routing: which messages the broker returns, and when. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 static struct message lost_message(uint64_t sequence)
 {

@@ -1,5 +1,5 @@
 /* The times of retries, of the lag of followers, and of the sessions of brokers. */
-#include "rules_host.h"
+#include "tests/models/oracle/rules_host.h"
 
 enum { DEADLINE_MS = 1000, LAG_MS = 2000, SPARED_MS = 700 };
 #define IN_TERM_1 (UINT64_C(1) << 32)

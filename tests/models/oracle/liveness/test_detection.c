@@ -1,5 +1,5 @@
 /* Detection: the decisions of a failure detector, against the bytes and checks that its host counted. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 static void see_heartbeat(struct oracle_host *host, bool silent_since_the_last, bool heartbeat)
 {

@@ -1,6 +1,6 @@
 /* Liveness of a replicated queue at rest, in states in which only faults and time-outs can still happen:
  * leader-returns, serves, redundancy-returns. test_answers.c judges single nodes. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 /* A node's time-out is pending. */
 static void see_rest_before_a_timeout(struct oracle_host *host)

@@ -1,7 +1,7 @@
 /* Reviews: a run reports each quarter of the time that recovery may take. An obligation that four reviews in a row
  * find open is a breach, unless a fault, progress or a backlog excuses it. */
-#include "cluster.h"
 #include "models/oracle/observed_wire.h"
+#include "tests/models/oracle/cluster.h"
 
 #define ALL SET(N1, N2, N3)
 

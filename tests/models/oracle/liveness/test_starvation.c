@@ -1,6 +1,6 @@
 /* Liveness of single consumers, producers and replicas, while the rest of their queue makes progress. */
-#include "audit_host.h"
 #include "models/oracle/observed_wire.h"
+#include "tests/models/oracle/audit_host.h"
 
 #define REVIEWS_TRIED 12
 

@@ -1,5 +1,5 @@
 /* The property alarm, and the liveness of blocked producers. */
-#include "rules_host.h"
+#include "tests/models/oracle/rules_host.h"
 
 /* N1 has room for one message. */
 static struct oracle_host *backlog_new(uint64_t messages)

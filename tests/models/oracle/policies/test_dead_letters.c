@@ -1,5 +1,5 @@
 /* The property dead-letter, and dead letters under the other properties. */
-#include "rules_host.h"
+#include "tests/models/oracle/rules_host.h"
 
 static void see_lettered(struct oracle_host *host, enum removal reason)
 {

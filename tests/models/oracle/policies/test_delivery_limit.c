@@ -1,5 +1,5 @@
 /* A queue with a delivery limit of 2: leaders report each failed delivery with the number that they have counted. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 /* N1 leads the queue, and a consumer has received message 1. */
 static struct oracle_host *limit_new(struct property_set promised)

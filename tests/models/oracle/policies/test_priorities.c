@@ -1,5 +1,5 @@
 /* The properties priority and single-active-consumer. */
-#include "rules_host.h"
+#include "tests/models/oracle/rules_host.h"
 
 /* One digit is the priority of one message. Then these messages are delivered. */
 static struct oracle_host *delivered(struct queue_rules rules, const char *priorities, const char *sequences)

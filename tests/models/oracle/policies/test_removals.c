@@ -1,5 +1,5 @@
 /* The properties ttl and max-length, and their effect on durability. */
-#include "rules_host.h"
+#include "tests/models/oracle/rules_host.h"
 
 static struct oracle_host *two_messages(struct queue_rules rules)
 {

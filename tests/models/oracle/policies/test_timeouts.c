@@ -1,5 +1,5 @@
 /* The property consumer-timeout. */
-#include "rules_host.h"
+#include "tests/models/oracle/rules_host.h"
 
 static struct oracle_host *delivery_new(void)
 {

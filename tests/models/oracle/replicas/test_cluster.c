@@ -1,5 +1,5 @@
 /* A replicated queue: one leader for each epoch, and confirmed messages at nodes that may serve them. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 /* ---- single-leader ---- */
 

@@ -1,7 +1,7 @@
 /* The logs of a Raft group. Tests write a log as text: "a1 b1 c2" has the commands a and b in term 1, and c in
  * term 2. */
-#include "cluster.h"
 #include "models/base/digest.h"
+#include "tests/models/oracle/cluster.h"
 
 static struct observation of_log(uint16_t node, enum observation_kind kind, uint64_t term, const char *log)
 {

@@ -1,5 +1,5 @@
 /* Damaged logs: which losses stay violations, and which reports a node owes. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 /* N1 leads, and N1 and N2 have the confirmed message 1. Only the first queue is on these nodes. */
 static struct oracle_host *replicas_new(enum confirm_after confirm_after, uint16_t in_sync)

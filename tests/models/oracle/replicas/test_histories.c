@@ -1,5 +1,5 @@
 /* The operations of passive queues: replicas with the same last operation must have performed the same ones. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 static struct oracle_host *histories_new(void)
 {

@@ -1,7 +1,7 @@
 /* Power losses: the end of a log disappears, with the copies and the settlements that it recorded. The next boot
  * must find exactly the copies that are left: with fewer, `durability` is broken; with more, `recovery`, or
  * `settled-stays-settled` if a consumer had settled the message. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 /* Message 1 lies safely at the beginning of the log, so that its end is never 0. */
 static struct oracle_host *host_with_a_log(void)

@@ -1,6 +1,6 @@
 /* Recovery: a boot accepts exactly the whole records that survived. Bounded disk: a log shrinks when its messages are
  * gone. */
-#include "oracle_host.h"
+#include "tests/models/oracle/oracle_host.h"
 
 static void boot_after_crash(struct oracle_host *host, uint64_t survived, uint64_t accepted, enum refuse_reason reason)
 {

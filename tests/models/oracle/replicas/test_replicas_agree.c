@@ -1,6 +1,6 @@
 /* Replicas agree: with `confirm-after: all`, each member of the in-sync set holds every confirmed message. At rest,
  * all members hold the same messages, with every value of confirm-after. */
-#include "cluster.h"
+#include "tests/models/oracle/cluster.h"
 
 /* ---- while the queue works ---- */
 

@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "analysis/measures/expect.h"
+#include "analysis/measures/expect/expect.h"
 #include "analysis/measures/prediction_agreement.h"
 #include "real/brokers/adapters/adapters.h"
 #include "real/brokers/cluster/internal.h"

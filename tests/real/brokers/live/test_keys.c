@@ -3,10 +3,10 @@
 #include "tests/sim/scenario/loaded.h"
 
 #include "real/brokers/adapters/internal.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/simulator_only.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/validation/simulator_only.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct subject {
     const struct live_broker *broker;

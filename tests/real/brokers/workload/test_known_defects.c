@@ -1,7 +1,7 @@
 /* Known defects on a mock: a listed defect is counted and the run continues, but it never hides another defect. */
 #include "tests/sim/scenario/loaded.h"
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "tests/real/brokers/workload/mock.h"
 
 #define DELETES_RETURN "undone: [{symptom: returned, message: '(deleted|erased) .*kill'}]"

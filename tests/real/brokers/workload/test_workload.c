@@ -1,7 +1,7 @@
 /* Workloads on a mock: a correct broker passes under all its faults, and each planted mistake breaks its rule. */
 #include "tests/sim/scenario/loaded.h"
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "tests/real/brokers/workload/mock.h"
 
 enum { SEEDS = 12 };

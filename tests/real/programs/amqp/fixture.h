@@ -124,7 +124,7 @@ static inline void fixture_publish(void *host, void *socket, struct frame *frame
     fixture_post(fixture, input, publication->address);
 }
 
-/* Of models/broker/declare.h, whose other names collide with those of the gateway. */
+/* Of models/broker/amqp/declare.h, whose other names collide with those of the gateway. */
 uint32_t address_queues(const struct node *node, const struct address *address, uint16_t *ret_queues);
 
 static inline uint32_t fixture_route(void *host, const struct address *address, uint16_t *ret_queues)

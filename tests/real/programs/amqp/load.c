@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "models/base/check.h"
-#include "real/programs/amqp/fields.h"
+#include "real/programs/amqp/encoding/fields.h"
 #include "tests/bench/bench.h"
 
 #if __has_include(<rabbitmq-c/tcp_socket.h>)

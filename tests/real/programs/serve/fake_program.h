@@ -14,11 +14,11 @@
 #include "analysis/result/result.h"
 #include "commands/study/experiment/experiment.h"
 #include "models/base/units.h"
-#include "models/broker/exchange.h"
+#include "models/broker/routing/exchange.h"
 #include "real/programs/serve/serve.h"
 #include "real/programs/verdict/verdict.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 enum { CONFIRMED = 1, TRANSIENT = 2, NAMED = 4, DIRECT = 8 };
 

@@ -10,7 +10,7 @@
 #include "real/programs/serve/serve.h"
 #include "real/programs/test/internal.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define SEEDS 300
 #define WORKER                                                                                                         \

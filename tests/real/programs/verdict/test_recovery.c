@@ -1,6 +1,6 @@
 /* The verdict on recoveries that look complete and are not, and the words that name their causes. */
 #include "real/programs/serve/serve.h"
-#include "sim/scenario/evidence.h"
+#include "sim/scenario/profiles/evidence.h"
 #include "tests/real/programs/serve/fake_program.h"
 
 #define CLUSTER "cluster: {nodes: 3}, queues: {q: {replication: quorum}, r: {replication: quorum}}"

@@ -14,7 +14,7 @@
 
 #include "models/base/units.h"
 #include "real/supervisor/supervisor.h"
-#include "tests/real/supervisor/disk_histories.h"
+#include "tests/real/supervisor/disks/disk_histories.h"
 
 #define NODE 0
 #define HISTORIES 400

@@ -9,7 +9,7 @@
 #include <signal.h>
 
 #include "models/base/units.h"
-#include "real/supervisor/process_set.h"
+#include "real/supervisor/sandbox/process_set.h"
 #include "sim/scenario/scenario.h"
 
 enum { FIRST = 1 << 1, SECOND = 1 << 2 };

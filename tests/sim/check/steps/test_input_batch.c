@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "sim/check/input_batch.h"
+#include "sim/check/steps/input_batch.h"
 #include "tests/support/small_scenario.h"
 
 #define INPUTS_MAX 64

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "sim/check/id_set.h"
+#include "sim/check/storage/id_set.h"
 
 #define THREADS 4U
 #define OBJECTS 60000U

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <pthread.h>
 
-#include "sim/check/intern.h"
+#include "sim/check/storage/intern.h"
 
 struct store {
     struct memory memory;

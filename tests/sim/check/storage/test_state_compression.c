@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "sim/check/state_compression.h"
+#include "sim/check/storage/state_compression.h"
 
 #define COUNT 40 /* more than one batch */
 

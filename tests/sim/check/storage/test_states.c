@@ -4,7 +4,7 @@
 
 #include <cmocka.h>
 
-#include "sim/check/states.h"
+#include "sim/check/storage/states.h"
 
 #define PARTS 3
 

@@ -5,7 +5,7 @@
 #include <cmocka.h>
 #include <pthread.h>
 
-#include "sim/check/visited.h"
+#include "sim/check/storage/visited.h"
 
 static struct digest fingerprint_of(uint64_t number)
 {

@@ -8,7 +8,7 @@
 
 #include "models/base/draw.h"
 #include "models/base/units.h"
-#include "sim/run/detector_deadlines.h"
+#include "sim/run/detectors/detector_deadlines.h"
 
 #define MS NS_PER_MS
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "sim/run/faults/kinds.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 
 static void every_kind_has_what_its_scope_needs(void **state)
 {

@@ -9,7 +9,7 @@
 
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "sim/scenario/load.h"
 
 /* Runs until this time, and returns whether n1 is up. No CHECK and no property may fail. */

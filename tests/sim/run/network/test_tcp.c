@@ -1,7 +1,7 @@
 /* Two ends of a TCP connection, on a path with a round trip of 20 ms unless a test changes it. */
 #include <math.h>
 
-#include "sim/run/tcp.h"
+#include "sim/run/network/tcp.h"
 #include "tests/sim/run/runs.h"
 
 struct pair {

@@ -1,5 +1,5 @@
 /* The key cluster.verify: the shadow of a client, under random inputs. */
-#include "sim/run/verify_client.h"
+#include "sim/run/verify/verify_client.h"
 #include "tests/models/client/traffic.h"
 
 #define STEPS 1500

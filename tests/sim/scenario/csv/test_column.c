@@ -1,7 +1,7 @@
 /* Recorded traffic as spreadsheets save it gives the exact times, or a problem that names the cause. */
 #include "tests/sim/scenario/loaded.h"
 
-#include "sim/scenario/column.h"
+#include "sim/scenario/csv/column.h"
 #include "tests/fuzz/bytes_file.h"
 
 /* `expected` is a part of the problem, or of the rows as "[NANOSECONDS/BYTES ...] NOTE". */

@@ -5,7 +5,7 @@
 
 #include "models/base/rate_curve.h"
 #include "models/base/units.h"
-#include "sim/scenario/rate_file.h"
+#include "sim/scenario/csv/rate_file.h"
 #include "tests/fuzz/bytes_file.h"
 
 /* Returns the problem, or the notes. */

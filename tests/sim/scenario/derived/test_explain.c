@@ -1,7 +1,7 @@
 /* The output of --explain is a scenario that is equal to the original. This is tested for the files in scenarios/ and
  * for random scenarios from the table of keys. */
-#include "sim/scenario/keys.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/yaml/value.h"
 #include "tests/sim/scenario/scenario_equal.h"
 
 enum { PLANS = 400 };

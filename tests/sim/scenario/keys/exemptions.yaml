@@ -36,7 +36,7 @@
 
 - reason: It rewrites other keys, and the test compares the result with the full system.
   keys: [scale]
-  test: tests/sim/scenario/scale/test_scale.py
+  test: tests/sim/scenario/variants/test_scale.py
 
 - reason: The test derives its numbers from librdkafka's timers.
   keys: [consumers.NAME.recovery]

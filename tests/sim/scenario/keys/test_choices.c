@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "sim/scenario/choices.h"
-#include "sim/scenario/settings.h"
+#include "sim/scenario/keys/choices.h"
+#include "sim/scenario/keys/settings.h"
 
 static void each_choice_is_a_key_with_a_cost_for_each_symptom(G_GNUC_UNUSED void **state)
 {

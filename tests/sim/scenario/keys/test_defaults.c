@@ -1,7 +1,7 @@
 #include "models/base/units.h"
 #include "models/broker/broker.h"
 #include "models/oracle/oracle.h"
-#include "sim/scenario/keys.h"
+#include "sim/scenario/keys/keys.h"
 #include "tests/sim/scenario/loaded.h"
 #include "tests/sim/scenario/scenario_equal.h"
 

@@ -1,5 +1,5 @@
 /* The table of scale_rules.c covers every key that a scaled scenario can contain, and its default. */
-#include "sim/scenario/scale_rules.h"
+#include "sim/scenario/keys/scale_rules.h"
 #include "tests/sim/scenario/loaded.h"
 
 static void rules_demand(const struct key *table, enum key_place place, GString *missing)

@@ -1,7 +1,7 @@
 /* The tier of each key is true: newcomers need the basic keys, and profiles set theirs. */
-#include "sim/scenario/keys.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/keys/keys.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "tests/sim/scenario/loaded.h"
 
 /* Adds the keys on a path of a profile, such as "detector.1.kind". */

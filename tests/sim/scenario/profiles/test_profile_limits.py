@@ -7,7 +7,7 @@ import pathlib
 
 import pytest
 
-CASES = pathlib.Path(__file__).parent / "designs"
+CASES = pathlib.Path(__file__).parents[1] / "designs"
 RABBITMQ = [CASES / "rabbitmq.yaml", "--runs=2", "--set=duration=10s", "--out=r"]
 
 

@@ -1,8 +1,8 @@
 /* Profiles and clients supply the values that a scenario leaves out. */
 #include "models/base/units.h"
-#include "sim/scenario/evidence.h"
-#include "sim/scenario/profile.h"
-#include "sim/scenario/setting_names.h"
+#include "sim/scenario/profiles/evidence.h"
+#include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/profiles/setting_names.h"
 #include "tests/sim/scenario/scenario_equal.h"
 
 #define THREE "cluster: {nodes: 3}\n" SMALLEST "consumers: {worker: {queue: orders}}\n"

@@ -1,5 +1,5 @@
 /* How far recorded cases cover a scenario. The cases are made up, so new recordings do not change these tests. */
-#include "sim/scenario/recordings.h"
+#include "sim/scenario/profiles/recordings.h"
 #include "tests/sim/scenario/scenario_equal.h"
 
 #define SCENARIO                                                                                                       \

@@ -7,7 +7,7 @@ import random
 import pytest
 import yaml
 
-CASES = pathlib.Path(__file__).parent / "designs"
+CASES = pathlib.Path(__file__).parents[1] / "designs"
 DESIGNS = ["active", "passive-async", "passive-sync", "quorum", "none"]
 ANY_VERDICT = (0, 1, 3)
 

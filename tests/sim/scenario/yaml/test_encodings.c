@@ -5,7 +5,7 @@
 /* cmocka.h requires the headers above */
 #include <cmocka.h>
 
-#include "sim/scenario/text_file.h"
+#include "sim/scenario/yaml/text_file.h"
 
 #define MARK "\xef\xbb\xbf"
 

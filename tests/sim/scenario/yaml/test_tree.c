@@ -1,4 +1,4 @@
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "tests/sim/scenario/loaded.h"
 
 static struct tree_node *tree(const char *text)

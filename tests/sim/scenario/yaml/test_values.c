@@ -1,5 +1,5 @@
-#include "sim/scenario/distribution.h"
-#include "sim/scenario/value.h"
+#include "sim/scenario/yaml/distribution.h"
+#include "sim/scenario/yaml/value.h"
 #include "tests/sim/scenario/loaded.h"
 
 enum { DRAWS = 20000 };

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 static struct property_set promised(const struct small_scenario *small, enum shape_purpose purpose)
 {

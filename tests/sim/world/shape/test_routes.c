@@ -10,7 +10,7 @@
 
 #include "models/base/draw.h"
 #include "sim/scenario/load.h"
-#include "sim/world/shape.h"
+#include "sim/world/shape/shape.h"
 
 enum { EXCHANGES = 4, QUEUES = 6, BINDINGS = 14, PRODUCERS = 20 };
 

@@ -1,10 +1,10 @@
 # Functions for tests that follow a plan on real servers, in namespaces with only a loopback network. Usage: . followed.bash BUILD_DIR
 # shellcheck source=tests/real/programs/amqp/isolated.bash
-. "$(dirname "${BASH_SOURCE[0]}")/../../../real/programs/amqp/isolated.bash" || exit 1
+. "$(dirname "${BASH_SOURCE[0]}")/../../../../real/programs/amqp/isolated.bash" || exit 1
 # shellcheck source=tests/commands/deployment/audit/audit.bash
 . "$top/tests/commands/deployment/audit/audit.bash"
 # shellcheck disable=SC2034 # the tests use them
-planner=$(dirname "$crashq")/tests/commands/deployment/audit/planner crashq=${AUDITOR:-$crashq} real=$inputs/real
+planner=$(dirname "$crashq")/tests/commands/deployment/audit/plan/planner crashq=${AUDITOR:-$crashq} real=$inputs/real
 mkdir bin
 touch kills confirmed received followed
 export PATH=$work/bin:$PATH HOME=$work LANG=C.UTF-8 PATIENCE=120 no_proxy='*'
@@ -13,7 +13,7 @@ unset XDG_CONFIG_HOME
 # Later parts of a test rely on the earlier ones.
 give_up() { fail "$1"; [ -z "${2:-}" ] || tail -n 30 "$2"; exit 1; }
 must() { "$@" >must.log 2>&1 || give_up "$* has failed" must.log; }
-client() { /usr/bin/python3 "$top/tests/commands/deployment/audit/clients.py" "$@"; }
+client() { /usr/bin/python3 "$top/tests/commands/deployment/audit/plan/clients.py" "$@"; }
 # confirms_more: waits until the running publishers have five further confirms
 confirms_more() { local wanted=$(($(wc -l <confirmed) + 5)); awaits has_lines confirmed "$wanted"; }
 has_lines() { [ "$(wc -l <"$1")" -ge "$2" ]; }
@@ -65,7 +65,7 @@ nothing_is_lost() {
 covers() {
   local remedy
   # shellcheck disable=SC2013 # words, not lines
-  for remedy in $(sed -n "s/^$1 //p" "$top/tests/commands/deployment/audit/real_remedies.txt"); do
+  for remedy in $(sed -n "s/^$1 //p" "$top/tests/commands/deployment/audit/plan/real_remedies.txt"); do
     grep -qx "$remedy" followed || fail "no followed plan has the remedy $remedy"
   done
 }

@@ -1,10 +1,10 @@
 /* Writes the plan with the named remedies for the file of a broker, whether or not an audit would choose them.
  * Usage: planner RESULT_DIR 'REMEDY...' FILE [FILE] [KEY=VALUE...] */
 #include "commands/deployment/audit/internal.h"
-#include "commands/deployment/audit/plan.h"
+#include "commands/deployment/audit/plan/plan.h"
 #include "models/base/check.h"
 #include "sim/scenario/load.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static void file_write(const char *directory, const char *name, const char *text)
 {

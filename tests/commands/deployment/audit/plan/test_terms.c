@@ -1,7 +1,7 @@
 /* Each change that a plan simulates stands in its files, in the terms of its broker. These tests simulate nothing. */
 #include "commands/deployment/audit/internal.h"
-#include "commands/deployment/audit/plan.h"
-#include "sim/scenario/profile.h"
+#include "commands/deployment/audit/plan/plan.h"
+#include "sim/scenario/profiles/profile.h"
 #include "tests/commands/deployment/audit/audited.h"
 
 typedef struct plan plan_t;
@@ -73,7 +73,7 @@ static bool is_written(const struct scenario *scenario, const struct setup_chang
 static void assert_real_case(const char *broker, unsigned remedy)
 {
     g_autofree char *cases = NULL, *pattern = g_strdup_printf("^%s .*(?<= )%s( |$)", broker, remedies[remedy].name);
-    assert_true(g_file_get_contents("tests/commands/deployment/audit/real_remedies.txt", &cases, NULL, NULL));
+    assert_true(g_file_get_contents("tests/commands/deployment/audit/plan/real_remedies.txt", &cases, NULL, NULL));
     if (!g_regex_match_simple(pattern, cases, G_REGEX_MULTILINE, 0))
         fail_msg("'%s' gives %s a command that no real server has run", remedies[remedy].name, broker);
 }

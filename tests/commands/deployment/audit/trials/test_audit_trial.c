@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "commands/deployment/audit/trial.h"
+#include "commands/deployment/audit/trials/trial.h"
 #include "sim/scenario/source.h"
 
 /* The consumer needs 10 s for a message, so it has most of them at the end of each run. */

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "commands/deployment/audit/audit.h"
-#include "commands/deployment/audit/batch.h"
+#include "commands/deployment/audit/trials/batch.h"
 #include "sim/scenario/load.h"
 
 enum { CASES_MAX = 4 };

@@ -1,5 +1,5 @@
 /* Which queues are equal, and which ones a reduced scenario keeps. */
-#include "commands/deployment/audit/table.h"
+#include "commands/deployment/audit/trials/table.h"
 #include "tests/commands/deployment/audit/audited.h"
 
 /* `expected` has a letter for each queue: its kind, in upper case if the reduced scenario keeps it. */

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/search/branches.h"
 #include "commands/lab/search/internal.h"
+#include "commands/lab/search/swarm/branches.h"
 #include "models/base/units.h"
 
 #define EVENTS_MAX 40000 /* longer runs would take most of the time */

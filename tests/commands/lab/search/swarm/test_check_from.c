@@ -9,13 +9,13 @@
 
 #include "commands/lab/replay/replay.h"
 #include "commands/lab/search/internal.h"
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "commands/study/trace/trace.h"
 #include "models/base/bits.h"
 #include "models/base/draw.h"
 #include "models/base/host.h"
 #include "models/base/units.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/world/blocks.h"
 
 enum { PART_BYTES_MAX = 32768, EVENTS_MAX = 20000, START_MAX_MS = 8000 };

@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 #include "models/base/units.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/world/event.h"

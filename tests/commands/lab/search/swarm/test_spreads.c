@@ -5,7 +5,7 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/search/swarm.h"
+#include "commands/lab/search/swarm/swarm.h"
 
 static bool mixes_modes(const struct scenario *scenario)
 {

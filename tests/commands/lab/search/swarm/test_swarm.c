@@ -1,4 +1,4 @@
-/* What the swarm draws. tests/commands/lab/search/check_swarm runs drawn scenarios. */
+/* What the swarm draws. tests/commands/lab/search/swarm/check_swarm runs drawn scenarios. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,14 +7,14 @@
 
 #include <cmocka.h>
 
-#include "commands/lab/search/coverage_guide.h"
 #include "commands/lab/search/internal.h"
-#include "commands/lab/search/swarm.h"
-#include "commands/lab/search/value_range.h"
+#include "commands/lab/search/swarm/coverage_guide.h"
+#include "commands/lab/search/swarm/swarm.h"
+#include "commands/lab/search/swarm/value_range.h"
 #include "models/base/units.h"
 #include "sim/scenario/pipeline.h"
 #include "sim/scenario/tables.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/world/event.h"
 
 static struct scenario *drawn_from(const char *yaml, struct recipe recipe)
