@@ -234,11 +234,15 @@ static const char *need_unmet(enum need need, const struct test_setup *setup, co
         for (uint32_t role = 1; role <= setup->scenario->program.role_count; role++)
             if (role_suits(need, setup, traits, role))
                 return NULL;
-        return need == NEEDS_ROLES ? "a worker and another command" : "two copies of a worker";
+        return need == NEEDS_ROLES
+                   ? "a worker and another command"
+                   : "two copies of a worker (repeat its command with --and, or set its role's 'copies')";
     case NEEDS_COPY_AT_WORK:
         if (need_unmet(NEEDS_PICKUP, setup, traits) != NULL)
             return need_unmet(NEEDS_PICKUP, setup, traits);
-        return job_has_copies(setup, traits) ? NULL : "two copies of a worker";
+        return job_has_copies(setup, traits)
+                   ? NULL
+                   : "two copies of a worker (repeat its command with --and, or set its role's 'copies')";
     case NEEDS_REAL_JOBS: /* crashq's own broker never forgets a durable queue */
         if (g_strcmp0(setup->scenario->broker.name, "kafka") == 0 && setup->only->len == 0)
             return "--only with Kafka, because it can stall a correct consumer";

@@ -1,7 +1,7 @@
 /* Judges the standard failure broker-empty, in which all nodes return without their data.
  *
  * The jobs are gone then, and so are any marks of finished ones, so no loss, duplicate or delay counts. The program
- * passes if it finishes new jobs, and fails if it does not, whichever of its processes is at fault. The run shows
+ * passes if it finishes new jobs, and fails if it does not, or if one of its processes dies for good. The run shows
  * neither if the program had no more jobs, or if it may depend on a setup step that nothing runs again.
  *
  * A sender that rejects all jobs can be as silent as one that has none left. So failures.c plans this run only if the
@@ -27,7 +27,7 @@ struct new_jobs {
     int64_t first_waiting_ns, last_waiting_ns;
 };
 
-/* Also sets the totals of the ledger. A job that the worker has passed may have met the wipe, so it does not wait. */
+/* Also sets the totals of the ledger. A new job that the worker has passed is shown as lost, but fails nothing. */
 static struct new_jobs new_jobs_find(struct program_verdict *verdict, int64_t returned_ns)
 {
     struct new_jobs jobs = {0};
@@ -39,6 +39,8 @@ static struct new_jobs new_jobs_find(struct program_verdict *verdict, int64_t re
         if (is_new && job->done > 0)
             jobs.done_ns = MAX(jobs.done_ns, job->done_ns);
         job->waits = is_new && jobs.done_ns == 0;
+        job->is_lost = is_new && job->done == 0 && !job->waits &&
+                       ns_later(job->wanted_ns, patience_ns(verdict)) <= verdict->end->time_ns;
         if (!job->waits)
             continue;
         jobs.first_waiting_ns = job->wanted_ns;
@@ -97,10 +99,12 @@ void wipe_judge(const struct blackbox *blackbox)
     bool keeps_accepting = jobs.waiting >= ACCEPTED_MIN && jobs.last_waiting_ns > due_ns;
     jobs_judge(verdict);
     memset(verdict->symptoms, 0, sizeof verdict->symptoms);
-    verdict->is_exit_permitted = true;
-    if (jobs.done_ns > (keeps_accepting ? due_ns : 0))
+    if (jobs.done_ns > (keeps_accepting ? due_ns : 0)) {
+        processes_judge(verdict);
         return;
+    }
 
+    verdict->is_exit_permitted = true;
     const struct served_process *step = setup_step_find(blackbox, wipe->began_ns);
     if (step != NULL) {
         verdict->skip_reason = verdict_keep(

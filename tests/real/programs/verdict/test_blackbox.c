@@ -540,12 +540,28 @@ static void a_program_that_finishes_new_jobs_survives_a_wipe(void **state)
     (void)state;
     struct tale tale = {.fault = CRASH, .wipes = true, .lost = LAST - 2, .more_lost = 100, .twice = 1};
     wipe_is_skipped(tale, NULL);
+    tale.more_lost = 1;
     assert_int_equal(tale_score(tale).lost, 0);
+    tale.more_lost = 100;
     tale.helper = "create";
     wipe_is_skipped(tale, NULL);
     wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .last_sent = LAST + 10}, NULL);
     wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .lost = 80, .more_lost = 1, .last_sent = 81}, NULL);
-    wipe_is_skipped((struct tale){.fault = CRASH, .wipes = true, .exits_ms = 60000, .exit_status = 1}, NULL);
+}
+
+static void a_process_that_dies_after_some_new_jobs_fails(void **state)
+{
+    (void)state;
+    tale_ends((struct tale){.fault = CRASH, .wipes = true, .dies_ms = 30000}, OUTCOME_FAILED, "'worker' died");
+    tale_ends((struct tale){.fault = CRASH, .wipes = true, .exits_ms = 60000, .exit_status = 1}, OUTCOME_FAILED, "");
+}
+
+static void new_jobs_that_are_skipped_after_a_wipe_are_shown(void **state)
+{
+    (void)state;
+    struct tale tale = {.fault = CRASH, .wipes = true, .lost = LAST + 30, .more_lost = 4};
+    wipe_is_skipped(tale, NULL);
+    assert_int_equal(tale_score(tale).lost, 5);
 }
 
 static void a_worker_that_finishes_no_new_jobs_after_a_wipe_fails(void **state)
@@ -700,6 +716,8 @@ int main(void)
         cmocka_unit_test(a_worker_that_always_polls_is_not_late),
         cmocka_unit_test(a_wipe_in_the_users_own_scenario_reports_the_lost_jobs),
         cmocka_unit_test(a_program_that_finishes_new_jobs_survives_a_wipe),
+        cmocka_unit_test(a_process_that_dies_after_some_new_jobs_fails),
+        cmocka_unit_test(new_jobs_that_are_skipped_after_a_wipe_are_shown),
         cmocka_unit_test(a_worker_that_finishes_no_new_jobs_after_a_wipe_fails),
         cmocka_unit_test(an_old_job_is_no_recovery_from_a_wipe),
         cmocka_unit_test(a_sender_that_accepts_no_jobs_after_a_wipe_fails),
