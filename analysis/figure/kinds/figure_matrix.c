@@ -82,10 +82,35 @@ static void cell_add(const struct sheet *sheet, guint set, guint variant)
                    (struct interval){.centre = shade == SHADE_PASS, .low = NAN, .high = NAN}, NULL);
 }
 
+/* A row below that of a real broker. */
+static void predictions_add(const struct sheet *sheet, guint set)
+{
+    sheet_add(sheet, g_strdup("   simulated"), STYLE_UNITS);
+    for (guint i = 0; i < sheet->columns->len; i++)
+        sheet_add(sheet, matrix_prediction_words(sheet->matrix, set, variant_in(sheet, i)), STYLE_UNITS);
+}
+
+static void real_broker_note(const struct sheet *sheet)
+{
+    struct json_object *result = sheet->matrix->result, *point;
+    for (guint i = 0; (point = field_item(result, "points", i)) != NULL; i++)
+        if (field(point, "real") != NULL)
+            figure_note(sheet->drawing, "Measured on %s %s, in virtual time.", field_text(point, "real.broker"),
+                        field_text(point, "real.version"));
+    if (field(result, "generated.time_unit_full") != NULL)
+        figure_note(sheet->drawing, "Failures were shortened from %s to %s.",
+                    field_text(result, "generated.time_unit_full"), field_text(result, "generated.time_unit"));
+    g_autofree char *agreement = matrix_agreement_words(sheet->matrix);
+    if (agreement != NULL && sheet->drawing->measures == NULL)
+        figure_note(sheet->drawing, "%s", agreement);
+}
+
 static void costs_add(const struct sheet *sheet)
 {
     head_add(sheet, "without faults");
     for (enum matrix_measure cost = MATRIX_IMPACTS; cost < MATRIX_COSTS_END; cost++) {
+        if (!matrix_has_cost(sheet->matrix, cost))
+            continue;
         sheet_add(sheet, g_strdup(matrix_rows[cost].words), STYLE_PLAIN);
         for (guint i = 0; i < sheet->columns->len; i++)
             sheet_add(sheet, matrix_value_words(sheet->matrix, sheet->matrix->calm, variant_in(sheet, i), cost),
@@ -103,6 +128,8 @@ static void usual_fill(const struct sheet *sheet, GPtrArray *key)
         name_add(sheet, set);
         for (guint i = 0; i < sheet->columns->len; i++)
             cell_add(sheet, set, variant_in(sheet, i));
+        if (field(matrix->result, "matrix.agreement") != NULL)
+            predictions_add(sheet, set);
     }
     if (matrix->calm < matrix->sets)
         costs_add(sheet);
@@ -232,10 +259,11 @@ static void sheet_write(const struct sheet *sheet)
         drawing->size.width_px =
             FULL_WIDTH_PX * (MAX(sheet->columns->len, COLUMNS_ON_A_PAGE) + 1) / (COLUMNS_ON_A_PAGE + 1);
     g_autofree char *legend = matrix_legend(sheet->matrix), *further = matrix_further_words(sheet->matrix);
+    real_broker_note(sheet);
     if (drawing->measures != NULL)
         measures_note(sheet);
     else
-        figure_note(drawing, "%s%s%s", legend, *further != '\0' ? " " : "", further);
+        figure_note(drawing, "%s%s%s", g_strdelimit(legend, "\n", ' '), *further != '\0' ? " " : "", further);
     if (drawing->bounded)
         figure_note(drawing, "≥ and ≤ mark bounds: " BOUND_CAUSES ".");
     drawing->bounded = drawing->bare = false; /* their usual notes are about arrows and error bars */

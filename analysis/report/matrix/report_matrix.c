@@ -9,10 +9,6 @@
 #include "analysis/report/notes/majority_note.h"
 #include "analysis/report/sentences/overload_words.h"
 
-#define DIFFERS_LEGEND                                                                                                 \
-    MATRIX_DIFFERS                                                                                                     \
-    ": an unpredicted loss, or a real median outside the simulated range and off by more than a factor of 2."
-
 /* ---- the table ---- */
 
 static bool is_expected(const struct fault_matrix *matrix, guint set, guint variant)
@@ -51,14 +47,6 @@ static void heads_add(struct page_table *table, const struct fault_matrix *matri
         cell_add(table, MATRIX_HEADS);
 }
 
-static bool cost_is_measured(const struct fault_matrix *matrix, enum matrix_measure cost)
-{
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        if (!isnan(matrix_estimate(matrix, matrix->calm, variant, cost).centre))
-            return true;
-    return false;
-}
-
 static void costs_add(struct page_table *table, const struct fault_matrix *matrix)
 {
     table->second_head = page_table_rows(table);
@@ -66,7 +54,7 @@ static void costs_add(struct page_table *table, const struct fault_matrix *matri
     for (guint variant = 0; variant < matrix->variants; variant++)
         cell_add(table, matrix_variant(matrix, variant));
     for (enum matrix_measure cost = MATRIX_IMPACTS; cost < MATRIX_COSTS_END; cost++) {
-        if (!cost_is_measured(matrix, cost))
+        if (!matrix_has_cost(matrix, cost))
             continue;
         cell_add(table, matrix_rows[cost].words);
         for (guint variant = 0; variant < matrix->variants; variant++)
@@ -140,9 +128,7 @@ static void grid_add(const struct subject *subject, const struct fault_matrix *m
     }
     if (matrix->calm < matrix->sets)
         costs_add(table, matrix);
-    bool has_marks = field_number(matrix->result, "matrix.agreement.share") < 1;
-    report_add(subject->report, BLOCK_NOTE, "%s%s%s%s", legend, has_marks ? "\n" DIFFERS_LEGEND : "",
-               *further != '\0' ? "\n" : "", further);
+    report_add(subject->report, BLOCK_NOTE, "%s%s%s", legend, *further != '\0' ? "\n" : "", further);
     for (int i = 0; i < 2; i++) { /* both go first, where no heading can hide them */
         GPtrArray *blocks = subject->report->blocks;
         g_ptr_array_insert(blocks, 0, g_ptr_array_steal_index(blocks, blocks->len - 1));
@@ -337,15 +323,6 @@ void generated_notes_add(const struct subject *subject)
                         field_text(generated, "leader"));
 }
 
-static void agreement_say(const struct subject *subject)
-{
-    struct json_object *agreement = field(subject->result, "matrix.agreement");
-    double compared = field_number(agreement, "compared"), agreeing = field_number(agreement, "agreeing");
-    if (compared > 0)
-        report_add(subject->report, BLOCK_ANSWER, "The simulator agrees in %.0f of %.0f tested cell%s (%.0f %%).",
-                   agreeing, compared, plural_ending(compared), 100 * agreeing / compared);
-}
-
 static void shortening_say(const struct subject *subject)
 {
     const char *full = field_text_or_null(subject->result, "generated.time_unit_full");
@@ -405,7 +382,9 @@ void report_of_matrix(struct subject *subject)
     g_autoptr(GPtrArray) failed = failed_variants(&matrix);
     if (field(subject->result, "choice") == NULL)
         lengthening_say(subject, failed);
-    agreement_say(subject);
+    g_autofree char *agreement = matrix_agreement_words(&matrix);
+    if (agreement != NULL)
+        report_add(subject->report, BLOCK_ANSWER, "%s", agreement);
     shortening_say(subject);
     subject->report->concluded = true; /* unlike report_conclude(), it keeps the sentence of every variant */
     grid_add(subject, &matrix);

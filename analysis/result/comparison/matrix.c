@@ -142,6 +142,14 @@ struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, gu
     return estimate;
 }
 
+bool matrix_has_cost(const struct fault_matrix *matrix, enum matrix_measure cost)
+{
+    for (guint variant = 0; variant < matrix->variants; variant++)
+        if (!isnan(matrix_estimate(matrix, matrix->calm, variant, cost).centre))
+            return true;
+    return false;
+}
+
 struct json_object *matrix_prediction(const struct fault_matrix *matrix, guint set, guint variant,
                                       enum matrix_measure measure)
 {

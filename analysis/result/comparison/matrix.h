@@ -76,6 +76,8 @@ struct json_object *matrix_value(const struct fault_matrix *matrix, guint set, g
 /* The centre is NAN if it was not measured. An untested cell of a real broker has only its counts above 0. */
 struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, guint variant,
                                 enum matrix_measure measure);
+/* Whether any variant has this cost. A real broker has no bytes or fsyncs. */
+bool matrix_has_cost(const struct fault_matrix *matrix, enum matrix_measure cost);
 /* The simulator's `estimate` for a cell of a real broker, and whether it `agrees`. NULL: there is none. */
 struct json_object *matrix_prediction(const struct fault_matrix *matrix, guint set, guint variant,
                                       enum matrix_measure measure);
@@ -128,6 +130,8 @@ char *matrix_prediction_words(const struct fault_matrix *matrix, guint set, guin
 char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure);
 /* "10 runs", or "3 to 10 runs". */
 char *matrix_runs_words(const struct fault_matrix *matrix);
+/* The share of the real cells that the simulator predicts. NULL: there are none. */
+char *matrix_agreement_words(const struct fault_matrix *matrix);
 /* How to read the cells. */
 char *matrix_legend(const struct fault_matrix *matrix);
 /* The impacts that no cell shows, where the variants differ. "": there are none. */

@@ -191,6 +191,19 @@ char *matrix_runs_words(const struct fault_matrix *matrix)
                          : g_strdup_printf("%.0f run%s", most, plural_ending(most));
 }
 
+char *matrix_agreement_words(const struct fault_matrix *matrix)
+{
+    struct json_object *agreement = field(matrix->result, "matrix.agreement");
+    double compared = field_number(agreement, "compared"), agreeing = field_number(agreement, "agreeing");
+    return compared > 0 ? g_strdup_printf("The simulator agrees in %.0f of %.0f tested cell%s (%.0f %%).", agreeing,
+                                          compared, plural_ending(compared), 100 * agreeing / compared)
+                        : NULL;
+}
+
+#define DIFFERS_LEGEND                                                                                                 \
+    "\n" MATRIX_DIFFERS                                                                                                \
+    ": the real broker differs by more than a factor of 2, or lost messages where the simulator lost none."
+
 char *matrix_legend(const struct fault_matrix *matrix)
 {
     double runs = field_number(matrix->result, "runs");
@@ -201,8 +214,9 @@ char *matrix_legend(const struct fault_matrix *matrix)
         for (guint variant = 0; variant < matrix->variants; variant++)
             of_one_run |= field(matrix_failure(matrix, set, variant, 0), "seed") != NULL;
     }
-    return g_strdup_printf("Means of %s%s. avail: worse of publishing and delivery. slowest: slowest job.%s", count,
-                           of_one_run && runs > 1 ? "; a FAIL shows one" : "", stalls ? " *With a backlog." : "");
+    return g_strdup_printf("Means of %s%s. avail: worse of publishing and delivery. slowest: slowest job.%s%s", count,
+                           of_one_run && runs > 1 ? "; a FAIL shows one" : "", stalls ? " *With a backlog." : "",
+                           field_number(matrix->result, "matrix.agreement.share") < 1 ? DIFFERS_LEGEND : "");
 }
 
 static double amount_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)

@@ -48,6 +48,18 @@ def test_a_design_or_fault_that_the_broker_lacks_stops_no_other_cell(crashq) -> 
     assert "only consumers can be slowed" in found["quorum", "slow"]["untested"]
 
 
+def test_a_table_needs_no_second_design(crashq) -> None:
+    table(crashq, "--faults=process-dies")
+    assert len(cells(crashq.result("r"))) == 2
+
+
+def test_the_plot_names_the_broker_and_shows_the_predictions(crashq) -> None:
+    table(crashq, "--faults=machine-dies")
+    crashq("plot", "r", "-o", "table.svg")
+    plot = (crashq.directory / "table.svg").read_text()
+    assert plot.count("simulated<") == 2 and "NATS 2.15.3" in plot and "shortened" in plot
+
+
 def test_nothing_starts_if_no_failure_can_run(crashq) -> None:
     assert "no passive replication" in table(crashq, "--replication=passive-sync", "--faults=process-dies", status=2).stderr
 
