@@ -112,6 +112,21 @@ static bool votes_precede_publishes(const struct queue_runs *runs)
            highest(runs, "messages.failed") + highest(runs, "messages.lost_total") > 0;
 }
 
+/* Measured in the accuracy sample (nats-55, nats-60 and nats-78). Messages are lost even if none was waiting. */
+static bool all_replicas_lose_unsynced_data(const struct queue_runs *runs)
+{
+    const struct scenario *scenario = runs->scenario;
+    const struct scenario_queue *queue = &scenario->queues[runs->queue];
+    bool confirms_unsynced = queue->fsync == FSYNC_BACKGROUND || queue->fsync == FSYNC_NEVER;
+    for (uint32_t i = 0; i < scenario->fault_count && queue->quorum && confirms_unsynced; i++) {
+        const struct scenario_fault *fault = &scenario->faults[i];
+        if (runs->injected[i] && (fault->kind->effects & FAULT_LOSES_POWER) != 0 && fault->target.count == 0 &&
+            (queue->replicas & ~selector_candidates(scenario, &fault->target)) == 0)
+            return true;
+    }
+    return false;
+}
+
 /* The broker then expects an earlier sequence number than the producer's next one. Skipped messages are still in the
  * log. Only librdkafka has `retry.check`. */
 static bool log_forgets_sequence(const struct queue_runs *runs)
@@ -154,6 +169,8 @@ static const struct known_mismatch {
 } mismatches[] = {
     {"NATS", votes_precede_publishes, "NATS may lose or fail far fewer publishes to",
      "after a follower is cut off, because its votes use a separate connection"},
+    {"NATS", all_replicas_lose_unsynced_data, "NATS can lose confirmed messages of",
+     "after all replicas lose power, even where the simulator loses none"},
     {"Kafka", log_forgets_sequence, "publishing to",
      "may never resume: an idempotent librdkafka can fail permanently once the log has lost confirmed messages"},
     {"Kafka", only_replica_is_fenced, "Kafka stops serving",

@@ -10,6 +10,15 @@ producers: {p: {queue: q, every: 500ms, connect: n2}}
 consumers: {c: {queue: q}}
 faults: [{at: 2s, partition: [[n2], [n1, n3]], for: 15s}]
 """
+BLACKOUT = """
+profile: nats-jetstream
+duration: 10s
+cluster: {nodes: 3}
+queues: {q: {replication: quorum}}
+producers: {p: {queue: q, every: 500ms}}
+consumers: {c: {queue: q}}
+faults: [{at: 3s, power-off: all, restart: 2s}]
+"""
 SEQUENCE = """
 profile: kafka-4
 duration: 20s
@@ -37,7 +46,7 @@ producers: {p: {queue: q, every: 500ms}}
 consumers: {c: {queue: q}}
 faults: [{at: 2s, kill: [n2, n3], restart: 3s}]
 """
-SYSTEMS = {"separate connection": VOTES, "never resume": SEQUENCE, "is fenced": FENCED, "TTL": TTL}
+SYSTEMS = {"separate connection": VOTES, "lose power": BLACKOUT, "never resume": SEQUENCE, "is fenced": FENCED, "TTL": TTL}
 
 
 def run(crashq, system: str, *arguments: str) -> str:
@@ -61,6 +70,9 @@ def test_a_known_mismatch_is_shown_by_default(crashq, words: str, changes: list[
     ("separate connection", ["profile=nats-2.9"]),
     ("separate connection", ["faults=[{at: 2s, partition: [[n1], [n2, n3]], for: 15s}]"]),
     ("separate connection", ["faults=[{at: 2s, partition: [[n2], [n1, n3]], for: 1s}]"]),
+    ("lose power", ["queues.q.fsync=each"]),
+    ("lose power", ["faults=[{at: 3s, kill: all, restart: 2s}]"]),
+    ("lose power", ["faults=[{at: 3s, power-off: [n1, n2], restart: 2s}]"]),
     ("never resume", ["producers.p.idempotent=false"]),
     ("never resume", ["producers.p.client=kafka"]),
     ("never resume", ["faults=[{at: 5s, kill: all, restart: 2s}]"]),
