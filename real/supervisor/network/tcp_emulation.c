@@ -1,5 +1,5 @@
-/* Emulates a TCP connection (a wire) between two simulated machines in virtual time. sim/run/network/tcp.h decides when bytes
- * arrive. This file moves them between the sockets of the programs, and adds FINs, resets and orphans. */
+/* Emulates a TCP connection (a wire) between two simulated machines in virtual time. sim/run/network/tcp.h decides when
+ * bytes arrive. This file moves them between the sockets of the programs, and adds FINs, resets and orphans. */
 #include "real/supervisor/network/tcp_emulation.h"
 
 #include <errno.h>
