@@ -2,7 +2,7 @@
 """Runs systems of the accuracy sample on real brokers in virtual time, and adds the results to real.csv.
 
 It skips the runs that the table already has, so an interrupted command resumes. Without arguments, it completes the published sample.
-`record.py nats=43..50 --seeds 3` records those systems with three seeds each, and `nats=50` stands for `nats=1..50`. The brokers are
+`record.py nats=85..90 --seeds 3` records those systems with three seeds each, and `nats=50` stands for `nats=1..50`. The brokers are
 installed if necessary."""
 import argparse
 import csv

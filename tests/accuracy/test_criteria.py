@@ -102,7 +102,7 @@ def test_a_column_counts_rankings_and_warnings():
     ([], 0, ""), (["--set", "cluster.boot-tme=2s"], 1, "unknown key"), (["--update"], 2, "omit"), (["--broker", "kafka"], 1, "kafka=1 --table")],
     ids=["is not compared with the published one", "a misspelt key", "is never published", "lacks the broker"])
 def test_scoring_a_separate_table(tmp_path, arguments, status, said):
-    record.table_write(tmp_path / "own.csv", [row for row in record.table_read(record.TABLE) if row["file"] == "nats-1a"])
+    record.table_write(tmp_path / "own.csv", [row for row in record.table_read(record.TABLE) if row["file"] == "nats-43a"])
     done = subprocess.run([record.TABLE.with_name("score.py"), "--crashq", os.environ["CRASHQ"], "--table", tmp_path / "own.csv", *arguments],
                           capture_output=True, text=True)
     assert done.returncode == status and said in done.stderr
