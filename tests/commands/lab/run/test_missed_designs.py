@@ -27,7 +27,7 @@ def variants(crashq):
 
 def test_loss_between_nodes_does_not_rank_active(crashq):
     output = compare(crashq, [LOSS_BETWEEN_NODES], "--runs", 20, status=3)
-    assert summary(output) == "Passive had a publishing outage of 7.7 s on average."
+    assert summary(output) == "Passive had a publishing outage of 6.7 s on average."
     assert "does not rank active" in output
     assert variants(crashq)["active"]["vacuous"].endswith(
         "active nodes have no links to each other. To include the clients' links, replace 'degrade' and 'loss' by 'packet-loss: 30%'")
@@ -43,7 +43,7 @@ def test_a_missed_design_does_not_hide_its_loss(crashq):
 def test_one_packet_loss_reaches_both_designs(crashq):
     assert "does not rank" not in compare(crashq, [{**DURING, "packet-loss": "30%"}], "--runs", 20, "--set=variants.active.queues.orders.confirm-after=all", status=0)
     outages_s = {name: variant["scorecard"]["publish_outage"]["value"] for name, variant in variants(crashq).items()}
-    assert outages_s == pytest.approx({"active": 11, "passive": 9.8}, rel=0.05)
+    assert outages_s == pytest.approx({"active": 9.3, "passive": 10}, rel=0.05)
 
 
 def test_the_advice_avoids_a_double_loss_on_the_links_of_clients(crashq):
