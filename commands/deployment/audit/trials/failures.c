@@ -156,8 +156,8 @@ static bool nodes_are_connected(const struct scenario *scenario)
     return false;
 }
 
-static void failure_add(struct tree_node *faults, const struct audit_failure *failure,
-                        const struct scenario *scenario, uint32_t node)
+static void failure_add(struct tree_node *faults, const struct audit_failure *failure, const struct scenario *scenario,
+                        uint32_t node)
 {
     switch (failure->reach) {
     case REACH_NOTHING:
@@ -215,8 +215,8 @@ static void clients_place(struct tree_node *tree, const struct scenario *scenari
                      node_for(scenario, scenario->consumers[i].queue, node, backlog));
 }
 
-void audit_failure_put(const struct audit_failure *failure, struct tree_node *tree,
-                          const struct scenario *scenario, uint32_t node, bool backlog)
+void audit_failure_put(const struct audit_failure *failure, struct tree_node *tree, const struct scenario *scenario,
+                       uint32_t node, bool backlog)
 {
     unsigned boot_s = boot_s_of(failure, scenario);
     unsigned turns = failure->reach == REACH_IN_TURN ? scenario->node_count : 1;

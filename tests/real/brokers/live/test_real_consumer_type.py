@@ -31,7 +31,7 @@ def test_a_stalled_worker_holds_its_own_prefetch_or_the_sum(crashq, kind: str, h
 def test_a_push_consumer_loses_messages_to_a_worker_behind_a_silent_node(crashq) -> None:
     """tests/sim/run/brokers/test_silent_workers.py expects the same of the simulator."""
     result = run(crashq, "queues.q.consumer-type=push", "cluster={nodes: 3, placement: n1}", "producers.p.connect=n1",
-                 "consumers.c={queue: q, ack: auto, connect: n2}", "faults=[{at: 2s, power-off: n2, restart: 10s}]", status=3)
+                 "consumers.c={queue: q, ack: auto, connect: n2}", "faults=[{at: 2s, power-off: n2, restart: 10s}]")
     assert result["messages"]["lost"] == pytest.approx(8 * 10, abs=2)
 
 
