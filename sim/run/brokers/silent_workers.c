@@ -9,8 +9,8 @@
  * worker that the core has chosen. It is discarded there if a connection on its way breaks. If the node returns
  * instead, that worker processes it in place of the silent one.
  *
- * with acknowledgements one delivery is diverted, when it is released. The consumer timeout repeats it with `ack: auto`
- * the message is diverted when it enters the queue, because no limit makes it wait there */
+ * With acknowledgements, one delivery is diverted when it is released, and the consumer timeout repeats it. With
+ * `ack: auto`, the message is diverted when it enters the queue, because no limit makes it wait there. */
 #include "models/base/block_size_cap.h"
 #include "models/base/omap.h"
 #include "models/contract/observed_host.h"

@@ -2,12 +2,12 @@
  * bytes, and its user keeps their content. The simulator uses it on lossy links (lossy_links.c), and virtual time for
  * all connections between machines (real/supervisor/network/tcp_emulation.c).
  *
- * congestion window limits the packets in flight (congestion.h); the bytes that wait for it then share packets RACK a
- * segment is sent again when a later transmission is acknowledged (RFC 8985) tail loss probe after two round trips of
- * silence, one more packet tries to provoke that acknowledgement timeout a round trip and 200 ms, doubled each time
- * (RFC 6298). It repairs the loss of all packets in flight, or of their acknowledgements. A small window makes that
- * common, so timeouts cause most of the delay on a lossy link. delayed ACK an end that usually replies waits up to 40
- * ms for a reply that can carry the acknowledgement
+ * - The congestion window limits the packets in flight (congestion.h). The bytes that wait for it then share packets.
+ * - A segment is sent again when a later transmission is acknowledged (RACK, RFC 8985).
+ * - After two round trips of silence, a tail loss probe tries to provoke that acknowledgement.
+ * - The timeout is a round trip and 200 ms, doubled each time (RFC 6298). It repairs the loss of all packets in flight,
+ *   or of their acknowledgements. A small window makes that common, so timeouts cause most of the delay.
+ * - An end that usually replies delays its acknowledgement by up to 40 ms, so that a reply can carry it.
  *
  * Each transmission has a ticket, counted from 1, and each packet echoes the newest ticket that its sender has
  * received. Packets never overtake each other, so the echo says which segments have arrived and which are lost. It
