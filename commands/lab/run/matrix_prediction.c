@@ -13,8 +13,9 @@ enum { PREDICTION_RUNS = 20 };
 static void prediction_free(gpointer data)
 {
     struct experiment *experiment = data;
-    g_autofree struct scenario *twin = (struct scenario *)experiment->scenario;
+    struct scenario *twin = (struct scenario *)experiment->scenario;
     experiment_free(experiment);
+    g_free(twin);
 }
 
 /* A run without its faults, or one that stopped early, predicts nothing. */
