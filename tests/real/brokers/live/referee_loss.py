@@ -1,7 +1,8 @@
 #!/usr/bin/env -S python3 -B
 """Compares the slowest job under packet loss in the simulator and in virtual time with `crashq live`, where the kernel's TCP runs.
 
-The systems are random, and run on NATS. All files are in out/referee-loss. The same command continues after an interrupt.
+The systems are random, and run on NATS. Keep the machine idle, because `crashq live` runs in real time.
+All files are in out/referee-loss. The same command continues after an interrupt.
 """
 import argparse
 import csv
@@ -35,12 +36,15 @@ def slowest_job_s(folder, command):
         return statistics.median(float(row["value"]) for row in csv.DictReader(file) if row["measure"] == "latency.completion.max")
 
 
-def compare(number, crashq, nats):
+def measure_live(number, crashq, broker):
+    file = FOLDER / f"{number}.yaml"
+    file.write_text(json.dumps(system(number)))
+    return slowest_job_s(FOLDER / f"{number}-live", [crashq, "live", file, *broker])
+
+
+def compare(number, live, crashq, broker):
     """Returns a row of the table, and whether each of the two engines is within a factor of 2."""
     scenario, file = system(number), FOLDER / f"{number}.yaml"
-    file.write_text(json.dumps(scenario))
-    broker = ["--broker", "nats", "--broker-dir", nats]
-    live = slowest_job_s(FOLDER / f"{number}-live", [crashq, "live", file, *broker])
     engines = [slowest_job_s(FOLDER / f"{number}-simulator", [crashq, "run", file]),
                slowest_job_s(FOLDER / f"{number}-virtual", [crashq, "run", file, *broker])]
     producer = scenario["producers"]["p"]
@@ -57,8 +61,10 @@ def main():
     options = parser.parse_args()
     FOLDER.mkdir(parents=True, exist_ok=True)
     nats = subprocess.run([TOP / "tests/brokers", "nats-2.15"], check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-    with ThreadPoolExecutor(options.jobs) as pool:
-        rows = list(pool.map(lambda number: compare(number, options.crashq, nats), range(options.first, options.first + 10)))
+    broker, numbers = ["--broker", "nats", "--broker-dir", nats], range(options.first, options.first + 10)
+    with ThreadPoolExecutor(options.jobs) as pool:  # The engines use whole cores, so they start after the last live run.
+        measured = list(pool.map(lambda number: measure_live(number, options.crashq, broker), numbers))
+        rows = list(pool.map(lambda number, live: compare(number, live, options.crashq, broker), numbers, measured))
     print("| Nodes | Load | Loss | `live` | Simulator | Virtual time |\n|--:|---|--:|--:|--:|--:|")
     print("\n".join(text for text, _ in rows))
     simulator, virtual = (sum(column) for column in zip(*(agrees for _, agrees in rows)))
