@@ -64,6 +64,10 @@ def to_tune(rng):
     scenario |= pick(rng, {}, {}, {}, {"profile": "rabbitmq-4.2"}, {"drain": {"for": "0s"}})
     scenario["consumers"]["w"].pop("reject", None)  # it needs 'ack: manual'
     keys = rng.sample(sorted(TUNED), pick(rng, 1, 1, 2))
+    if "consumers.w.prefetch" in keys:  # crashq refuses to vary a key that has no effect
+        scenario["consumers"]["w"].pop("ack", None)
+    if "queues.q.fsync" in keys:
+        scenario["queues"]["q"].pop("durable", None)
     return scenario, rng.choice(sorted(GOALS)), {key: rng.sample(TUNED[key], pick(rng, 2, len(TUNED[key]))) for key in keys}
 
 
