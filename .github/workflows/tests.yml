@@ -22,11 +22,12 @@ jobs:
       image: debian:12
       options: --privileged --init
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git curl bzip2
       - run: git config --system --add safe.directory '*'
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # lint and the compatibility tests read earlier releases
+      - uses: ./.github/actions/toolchain
       - run: .ci/run
 
   slow:
@@ -46,13 +47,5 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
-      # tests/brokers needs micromamba for RabbitMQ 4 and Valkey, and a newer Go than Debian's for NATS 2.15.
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          init-shell: none
-          generate-run-shell: false
-      - uses: actions/setup-go@v5
-        with:
-          go-version: "1.26"
-          cache: false
+      - uses: ./.github/actions/toolchain
       - run: make test-release PART=${{ matrix.part }} WERROR=1 HANG_SECONDS=5400

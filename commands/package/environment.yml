@@ -14,7 +14,7 @@ dependencies:
   - gnuplot=6
   # for the tests
   - cmocka=2
-  - python=3
+  - python=3.14 # conda-forge has no pandas for 3.15 yet
   - pytest
   - pyyaml
   - pandas

@@ -86,7 +86,7 @@ static void counters_verify(const struct node *node)
     struct queue_sums sums = {0};
     for (uint16_t slot = 0; slot < broker->connections; slot++)
         connection_count(&recount, connection_at(node, slot));
-    for (uint16_t queue = 0; queue < node->queues; queue++) {
+    for (uint16_t queue = 0; queue < (uint16_t)node->queues; queue++) {
         session_count(&recount, queue);
         messages_verify(node, queue, &sums);
         replication_verify(node, queue);
@@ -110,7 +110,7 @@ static void memory_verify(const struct node *node, struct node *scratch, uint64_
     broker_canonical(node, NULL, 0, scratch, block_bytes);
     uint32_t reachable_units = scratch->pool.arena.top;
     memset(scratch, 0, arena_used_bytes(&scratch->pool.arena));
-    for (uint16_t number = 0; number < node->queues; number++) {
+    for (uint16_t number = 0; number < (uint16_t)node->queues; number++) {
         const struct queue *queue = queue_at(node, number);
         if (queue->indexed && !queue->lends && queue->returned.count > 0)
             reachable_units += 2 * queue->returned.count - 1;

@@ -102,10 +102,9 @@ sized() { if [ -z "${FULL_SIZE:-}" ]; then echo "$1"; else echo "$2"; fi; }
 # pytest_cases FILE [ARGUMENT...]: runs the cases of a pytest file, whose path is relative to the script. They can use the fixture
 # `crashq` (crashq_plugin.py). PYTEST_ADDOPTS='-k NAME' selects cases by name.
 pytest_cases() {
-  local python
   requires pytest
   said="pytest $*"
-  CRASHQ=$crashq PYTHONPATH=$top/tests/support PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 "$python" -B -m pytest -q --tb=short -p crashq_plugin \
+  CRASHQ=$crashq PYTHONPATH=$top/tests/support PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 python3 -B -m pytest -q --tb=short -p crashq_plugin \
     -p no:cacheprovider --rootdir="$script_directory" --basetemp="$work/pytest" "$script_directory/$1" "${@:2}"
   case $?:${PYTEST_ADDOPTS:-} in 0:* | 5:?*) ;; *) fail 'it failed' ;; esac # 5: no case was selected
 }

@@ -46,17 +46,13 @@ sys.exit(ctypes.get_errno() != 22)' # EINVAL
     remedy="yq, the wrapper of jq: install the package 'yq' from Debian, conda-forge or PyPI"
     [[ $(yq --help) == *'jq wrapper'* ]]
     ;;
-  pytest) # also sets `python`, because Debian's package is only for Debian's Python
-    remedy="pytest and PyYAML: install them, or run 'sudo tests/setup'"
-    for python in python3 /usr/bin/python3 false; do
-      "$python" -c 'from importlib.util import find_spec; assert find_spec("pytest") and find_spec("yaml")' && break
-    done
+  pytest)
+    remedy="pytest and PyYAML: install them, or run 'tests/setup'"
+    python3 -c 'from importlib.util import find_spec; assert find_spec("pytest") and find_spec("yaml")'
     ;;
-  pandas) # also sets `pandas_python`
-    remedy="pandas: install it, or run 'sudo tests/setup'"
-    for pandas_python in python3 /usr/bin/python3 false; do
-      "$pandas_python" -c 'from importlib.util import find_spec; assert find_spec("pandas")' && break
-    done
+  pandas)
+    remedy="pandas: install it, or run 'tests/setup'"
+    python3 -c 'from importlib.util import find_spec; assert find_spec("pandas")'
     ;;
   gnuplot | git | xmllint | ps | jsonschema)
     remedy="$2: install it, or run 'sudo tests/setup'"

@@ -10,8 +10,9 @@ WEB_DATA     := $(wildcard scenarios/lessons/*.yaml scenarios/questions/*.yaml p
 # Emscripten's linker needs Debian's Node.js modules, which other builds of Node.js do not look for.
 export NODE_PATH := /usr/share/nodejs
 
+# The clang of Debian 12's Emscripten knows C23 only as c2x.
 WEB_CC = $(CCACHE) $(WEB_CLANG) -I. -isystem $(WEB_LIBRARIES)/include -isystem $(WEB_LIBRARIES)/include/json-c -D_GNU_SOURCE \
-	$(GLIB_API) -DCRASHQ_CAPS_BLOCKS -std=c11 -ffp-contract=off -Wall -Werror -MD -MP
+	$(GLIB_API) -DCRASHQ_CAPS_BLOCKS -std=c2x -ffp-contract=off -Wall -Werror -MD -MP
 WEB_OPT := -Oz
 $(filter $(HOT:%=$(WEB_BUILD)/%/%),$(WEB_OBJ)): WEB_OPT := -O2
 # This makes memset() faster for large ranges.

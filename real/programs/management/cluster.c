@@ -90,7 +90,7 @@ enum status api_nodes_get(struct call *call)
 {
     const struct management *management = call->management;
     json_object *list = json_object_new_array();
-    for (uint16_t node = 0; node < management->scenario->node_count; node++) {
+    for (uint16_t node = 0; node < (uint16_t)management->scenario->node_count; node++) {
         if (call->names[0] != NULL && !g_str_equal(call->names[0], call_node(call, node)))
             continue;
         json_object *item = item_new(list);

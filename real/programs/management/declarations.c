@@ -36,7 +36,7 @@ struct queue_state queue_state_of(const struct call *call, const struct named_qu
     struct queue_state state = {.leader = queue->wish.node, .members = node_bit(queue->wish.node)};
     if (number < management->scenario->queue_count)
         state.members |= management->scenario->queues[number].replicas;
-    for (uint16_t node = 0; node < management->scenario->node_count; node++) {
+    for (uint16_t node = 0; node < (uint16_t)management->scenario->node_count; node++) {
         if (!(state.members >> node & 1) || !management->hooks->runs(management->host, node))
             continue;
         struct queue_view view = management->hooks->queue(management->host, node, (uint16_t)number);
@@ -54,7 +54,7 @@ struct queue_state queue_state_of(const struct call *call, const struct named_qu
 static json_object *nodes_listed(const struct call *call, node_set nodes)
 {
     json_object *list = json_object_new_array();
-    for (uint16_t node = 0; node < call->management->scenario->node_count; node++)
+    for (uint16_t node = 0; node < (uint16_t)call->management->scenario->node_count; node++)
         if (nodes >> node & 1)
             json_object_array_add(list, json_of_text(call_node(call, node)));
     return list;

@@ -132,7 +132,7 @@ enum status api_hosts_get(struct call *call)
         put_string(item, "default_queue_type", host->quorum_by_default ? "quorum" : "classic");
         put_flag(item, "tracing", false);
         json_object *states = member_new(item, "cluster_state");
-        for (uint16_t node = 0; node < management->scenario->node_count; node++)
+        for (uint16_t node = 0; node < (uint16_t)management->scenario->node_count; node++)
             put_string(states, call_node(call, node),
                        management->hooks->runs(management->host, node) ? "running" : "nodedown");
     }

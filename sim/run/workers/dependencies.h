@@ -15,7 +15,7 @@ struct caller {
 };
 
 /* dependencies.c. False: the call has failed at once. Otherwise attempt_call_ended() follows, if the worker waits. */
-bool dependency_call(struct simulator *sim, uint32_t dependency, struct caller caller);
+bool dependency_call(struct simulator *sim, uint32_t index, struct caller caller);
 /* The `begin` and `end` of faults. */
 bool dependency_kill(struct simulator *sim, uint32_t fault, uint32_t actor);
 void dependency_restart(struct simulator *sim, uint32_t fault, uint32_t actor);

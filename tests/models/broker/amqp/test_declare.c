@@ -14,7 +14,7 @@ static uint64_t tell(struct cluster *cluster, struct declaration declaration)
     struct broker_config config = cluster->config;
     uint64_t answer = UINT64_MAX;
     declaration.config = &config;
-    for (config.node = 0; config.node < NODES; config.node++) {
+    for (config.node = 0; config.node < (uint16_t)NODES; config.node++) {
         if (!cluster->node[config.node].up)
             continue;
         cluster_step(cluster, config.node, (struct broker_input){.kind = INPUT_DECLARE, .declaration = &declaration});
