@@ -7,7 +7,7 @@ clients=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
 
 for_celery() { pip_install "$clients/requirements.txt"; }
 for_clients() {
-  javac -Xlint:all,-path,-classfile -Werror -cp "$cache/jars/*" -d . "$clients"/{,applications/}*.java
+  javac --release 25 -Xlint:all,-path,-classfile -Werror -cp "$cache/jars/*" -d . "$clients"/{,applications/}*.java
   (cd "$programs/go" && go vet "$clients/with_amqp091.go" && go build -o "$cache/clients/amqp091" "$clients/with_amqp091.go")
 }
 prepare_all

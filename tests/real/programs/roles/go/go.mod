@@ -1,6 +1,6 @@
 module roles
 
-go 1.20
+go 1.27
 
 require (
 	github.com/lib/pq v1.10.9
