@@ -4,10 +4,7 @@
 #ifndef CRASHQ_MEASURES_PROGRAM_H
 #define CRASHQ_MEASURES_PROGRAM_H
 
-#define FINDING(names, line)                                                                                           \
-    {                                                                                                                  \
-        "program." names, MEASURE_COUNT, BARE_EXACTLY, "serve: " line, NULL                                            \
-    }
+#define FINDING(names, line) {"program." names, MEASURE_COUNT, BARE_EXACTLY, "serve: " line, NULL}
 
 #define PROGRAM_MEASURE_ROWS                                                                                           \
     FINDING("lost_without_confirms|lost_transient|lost_by_auto_ack", "messages that the program lost in these ways"),  \

@@ -34,10 +34,10 @@ struct json_object *field_member(struct json_object *object, const char *key)
 
 enum field_type field_type(struct json_object *value)
 {
-    static const enum field_type types[] = {
-        [json_type_null] = FIELD_NULL,  [json_type_boolean] = FIELD_BOOL,  [json_type_double] = FIELD_NUMBER,
-        [json_type_int] = FIELD_NUMBER, [json_type_object] = FIELD_OBJECT, [json_type_array] = FIELD_LIST,
-        [json_type_string] = FIELD_TEXT};
+    static const enum field_type types[] = {[json_type_null] = FIELD_NULL,     [json_type_boolean] = FIELD_BOOL,
+                                            [json_type_double] = FIELD_NUMBER, [json_type_int] = FIELD_NUMBER,
+                                            [json_type_object] = FIELD_OBJECT, [json_type_array] = FIELD_LIST,
+                                            [json_type_string] = FIELD_TEXT};
     return types[json_object_get_type(value)];
 }
 

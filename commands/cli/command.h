@@ -66,7 +66,7 @@ char *option_synopsis(const struct option_row *row);
 /* ---- rows ---- */
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the parameters are types and members
-#define OPTION_MEMBER(type, member) .offset = _Generic(((OPTIONS *)NULL)->member, type : offsetof(OPTIONS, member))
+#define OPTION_MEMBER(type, member) .offset = _Generic(((OPTIONS *)NULL)->member, type: offsetof(OPTIONS, member))
 // NOLINTEND(bugprone-macro-parentheses)
 #define PARSED(parser, type, member) .parse = (parser), OPTION_MEMBER(type, member)
 #define FLAG(member) PARSED(option_flag, bool, member)

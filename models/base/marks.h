@@ -174,7 +174,7 @@ static inline void marks_word_add_if(uint64_t *word, enum mark mark, bool reache
 static_assert(MARK_JOURNAL_CONFIRM_WAITS == 61, "the marks of released models stay in the first word");
 
 #define mark_if(marks, mark, reached)                                                                                  \
-    _Generic(marks, uint64_t * : marks_word_add_if, default : marks_add_if)(marks, mark, reached)
+    _Generic(marks, uint64_t *: marks_word_add_if, default: marks_add_if)(marks, mark, reached)
 #define mark_hit(marks, mark) mark_if(marks, mark, true)
 
 /* The model that can reach a mark. Quorum queues reach most marks of Raft, too. */

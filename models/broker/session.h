@@ -103,8 +103,8 @@ struct delivery {
         uint32_t due_ms; /* before that: the low half of the time of its timeout */
     };
     uint32_t subscription; /* 0: it is settled */
-    uint64_t
-        place : 48; /* 0: the queue has taken it back before it was sent (missed_deliveries.c). It counts as overdue */
+    uint64_t place
+        : 48; /* 0: the queue has taken it back before it was sent (missed_deliveries.c). It counts as overdue */
     uint64_t outcome : 8; /* enum queue_answer, once it is settled */
     uint64_t overdue : 8; /* it has timed out, so its message has returned */
 };

@@ -117,7 +117,7 @@ void handles_poll(struct step *step)
 
 void handle_answered(struct step *step, struct handle *handle, enum find_kind kind)
 {
-    handle->awaits &= (uint8_t) ~(1U << kind);
+    handle->awaits &= (uint8_t)~(1U << kind);
     if (kind == FIND_NOTHING)
         handle_fetched(step, handle);
     if (handle->state != HANDLE_GREETS)
@@ -151,7 +151,7 @@ static void sync_request_send(struct step *step, uint32_t index)
     output->u.frame = leader_lookup_encode(FRAME_FIND, lookup);
     if (!polls || handle->brisk)
         request_observe(step, handle->node);
-    handle->owes &= (uint8_t) ~(1U << kind);
+    handle->owes &= (uint8_t)~(1U << kind);
     handle->awaits |= (uint8_t)(1U << kind);
     handle->sent_ns = polls ? handle->sent_ns : step->in->now_ns;
     handle->state = handle->state == HANDLE_UP ? HANDLE_UP : HANDLE_GREETS;

@@ -48,7 +48,7 @@ static void lag_give_up(struct node *node, uint16_t queue, node_set followers)
 {
     for (; followers != 0; followers &= followers - 1) {
         struct remote *remote = remote_at(node, queue, nodes_first(followers));
-        remote->flags &= (uint8_t) ~(REMOTE_CAUGHT_UP | REMOTE_RECENT);
+        remote->flags &= (uint8_t)~(REMOTE_CAUGHT_UP | REMOTE_RECENT);
         if (remote->state == REMOTE_FOLLOWS)
             remote->target = replica_at(node, queue)->history.last.index;
     }

@@ -96,7 +96,7 @@ void role_step_down(struct step *step, uint16_t queue)
     mark_if(&node->marks, MARK_DEPOSED_WHILE_PROPOSING, role_leads(replica) && as_leader(replica)->proposes);
     for (uint16_t peer = 0; peer < node->nodes; peer++) {
         struct remote *remote = remote_at(node, queue, peer);
-        uint8_t notices = remote->notices & (uint8_t) ~(NOTICE_VOTE_REQUEST | NOTICE_VIEW_REQUEST);
+        uint8_t notices = remote->notices & (uint8_t)~(NOTICE_VOTE_REQUEST | NOTICE_VIEW_REQUEST);
         *remote = (struct remote){.notices = notices, .flags = remote->flags & (REMOTE_HEARD | REMOTE_HAS_LEADER)};
     }
     /* Two replicas that reach a voter, but not each other, could depose each other for ever. So after the second

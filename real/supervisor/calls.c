@@ -160,7 +160,7 @@ static const struct {
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
 /* The instruction at the index `at` compares with a value, and continues at one of two indices. */
 #define BRANCH(at, value, equal, other)                                                                                \
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, (uint8_t)((equal) - (at)-1), (uint8_t)((other) - (at)-1))
+    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, (uint8_t)((equal) - (at) - 1), (uint8_t)((other) - (at) - 1))
 #if MACHINE_SUPPORTED
 #define EPOLL_WAIT SYS_epoll_wait
 #else

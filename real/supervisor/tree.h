@@ -28,7 +28,7 @@
 #define CALL_NS NS_PER_US /* the virtual duration of most calls */
 #define CALL_END_SIGNAL (SIGTRAP | 0x80)
 #define HOST_ANY UINT32_MAX
-#define SIGNAL_BIT(number) (UINT64_C(1) << ((number)-1))
+#define SIGNAL_BIT(number) (UINT64_C(1) << ((number) - 1))
 
 struct tree;
 struct thread;

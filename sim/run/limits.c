@@ -12,8 +12,8 @@ enum { AT_MAX_IN_FLIGHT = 1 << 8, TOLD_TO_WAIT = 1 << 9, AT_WINDOW = 1 << 10 };
 
 static unsigned producers_scan(const struct simulator *sim)
 {
-    static const unsigned bits[] = {
-        [PRODUCER_AT_MAX_IN_FLIGHT] = AT_MAX_IN_FLIGHT, [PRODUCER_TOLD_TO_WAIT] = TOLD_TO_WAIT};
+    static const unsigned bits[] = {[PRODUCER_AT_MAX_IN_FLIGHT] = AT_MAX_IN_FLIGHT,
+                                    [PRODUCER_TOLD_TO_WAIT] = TOLD_TO_WAIT};
     unsigned found = 0;
     for (uint32_t actor = sim->shape->node_count; actor < sim->shape->actor_count; actor++)
         if (sim->shape->actors[actor].kind == CLIENT_PRODUCER && sim->shape->actors[actor].lane < PARTITIONS_SCANNED &&

@@ -7,10 +7,7 @@
 
 #include "models/base/check.h"
 
-#define FIELD(member)                                                                                                  \
-    {                                                                                                                  \
-        offsetof(struct guest_input, member), sizeof((struct guest_input *)0)->member                                  \
-    }
+#define FIELD(member) {offsetof(struct guest_input, member), sizeof((struct guest_input *)0)->member}
 
 static const struct field {
     uint16_t offset, bytes;

@@ -6,8 +6,8 @@
 /* Prints lines of text. Quotes and hyphens stay ASCII, so that readers can copy commands. */
 static void text_print(const char *text)
 {
-    static const char *const escapes[256] = {
-        ['\\'] = "\\e", ['-'] = "\\-", ['\''] = "\\(aq", ['"'] = "\\(dq", ['^'] = "\\(ha", ['~'] = "\\(ti"};
+    static const char *const escapes[256] = {['\\'] = "\\e",  ['-'] = "\\-",   ['\''] = "\\(aq",
+                                             ['"'] = "\\(dq", ['^'] = "\\(ha", ['~'] = "\\(ti"};
     for (const char *at = text; *at != '\0'; at++) {
         bool begins_line = at == text || at[-1] == '\n';
         if (begins_line && *at == '\n')

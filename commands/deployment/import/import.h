@@ -158,10 +158,7 @@ struct imported *imported_scenario(const struct import_input *input, int *ret_st
 /* The same, but a file with a problem is left out (`refusals`), as long as the others give a scenario. */
 struct imported *imported_scenario_of_readable(struct import_input *input, int *ret_status);
 
-#define OPTION_CONFIG(member)                                                                                          \
-    {                                                                                                                  \
-        "config", "FILE", "also read the settings of this rabbitmq.conf", STRING(member)                               \
-    }
+#define OPTION_CONFIG(member) {"config", "FILE", "also read the settings of this rabbitmq.conf", STRING(member)}
 
 /* ---- json_tree.c ----
  * Reads JSON into the tree of sim/scenario, so that notes and problems have a place in the file. */

@@ -10,7 +10,7 @@
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml/tree.h"
 
-#define VERSION(major, minor) ((major)*1000u + (minor))
+#define VERSION(major, minor) ((major) * 1000u + (minor))
 
 #define WITHOUT_VOLUME                                                                                                 \
     "the nodes have no persistent volume, so a new pod begins without messages; the scenario keeps the disks"

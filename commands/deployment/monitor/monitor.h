@@ -119,10 +119,8 @@ struct series {
 /* The parser of --label NAME=VALUE, which can be repeated. */
 option_parser option_label;
 #define OPTION_LABEL(member)                                                                                           \
-    {                                                                                                                  \
-        "label", "NAME=VALUE", "a label that your rules select, such as job=mq or namespace=prod; can be repeated",    \
-            REPEATED(option_label, member)                                                                             \
-    }
+    {"label", "NAME=VALUE", "a label that your rules select, such as job=mq or namespace=prod; can be repeated",       \
+     REPEATED(option_label, member)}
 
 /* `labels` are those of --label, or NULL. */
 struct series series_begin(int64_t every_ns, const char *const *labels);

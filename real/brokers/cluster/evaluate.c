@@ -293,7 +293,7 @@ static void judge_fault(struct judge *judge, const struct history_event *change)
     struct event *event = judge_report(judge,
                                        fault_applied(fault) == &fault_power_off && judge->is_virtual ? EVENT_LOST_POWER
                                        : kills                                                       ? EVENT_KILLED
-                                       : begins                                                      ? EVENT_FAULT_BEGAN
+                                       : begins ? EVENT_FAULT_BEGAN
                                                 : EVENT_FAULT_ENDED,
                                        change->actor, NULL);
     event->fault = change->fault;

@@ -57,7 +57,7 @@ static void *record_make(void *context, const struct task *task)
     if (campaign->setup == NULL || g_atomic_int_get(&campaign->setup->status) != EXIT_HELD)
         return NULL;
     struct plan plan = run.number < campaign->standard->len ? g_array_index(campaign->standard, struct plan, run.number)
-                       : campaign->setup->only->len > 0     ? plan_vary(campaign->standard, task->seed)
+                       : campaign->setup->only->len > 0 ? plan_vary(campaign->standard, task->seed)
                                                         : plan_generate(campaign->setup, &campaign->traits, task->seed);
     g_autoptr(json_object) record = attempt_perform(campaign->setup, &campaign->traits, plan, record_is_first, &run);
     if (record != NULL && run.number == 0)

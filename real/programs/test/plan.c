@@ -8,7 +8,7 @@
 #include "sim/scenario/yaml/value.h"
 #include "sim/world/parts/silent_reset.h"
 
-#define SECONDS(count) ((count)*NS_PER_S)
+#define SECONDS(count) ((count) * NS_PER_S)
 #define RECOVERY_NS SECONDS(16)    /* the default patience, and one pause of a usual client between two attempts */
 #define BACKOFF_MAX_NS SECONDS(30) /* as in the verdict */
 #define PATIENT_NS SECONDS(180)

@@ -179,7 +179,7 @@ static void style_choose(struct walk_style *style)
 {
     static const uint32_t factors[] = {1, 3, 9};
     static const enum move_class triggers[] = {MOVE_DISK, MOVE_CLIENT_FRAME, MOVE_PEER_FRAME, MOVE_CLASSES};
-    for (uint32_t class = 0; class < MOVE_CLASSES; class ++) {
+    for (uint32_t class = 0; class < MOVE_CLASSES; class++) {
         style->weights[class] = usual_weights[class] * factors[random_below(style, 3)];
         if (class >= MOVE_FIRST_FAULT && random_below(style, 2) == 0)
             style->weights[class] = 0;
@@ -194,7 +194,7 @@ static void style_choose(struct walk_style *style)
 
 static void style_calm(struct walk_style *style)
 {
-    for (uint32_t class = MOVE_FIRST_FAULT; class < MOVE_CLASSES; class ++)
+    for (uint32_t class = MOVE_FIRST_FAULT; class < MOVE_CLASSES; class++)
         style->weights[class] = 0;
     style->bare_majority = false;
 }

@@ -191,7 +191,7 @@ static void ack_verify(struct shadow *shadow, const struct observation *seen)
         DEMAND(shadow->consumer.uncovered >= config->ack_every || config->dedupe_window != 0,
                "one ack covers ack-every messages");
     }
-    shadow->consumer.owed &= (uint8_t) ~(decides ? OWES_DECISION : 0);
+    shadow->consumer.owed &= (uint8_t)~(decides ? OWES_DECISION : 0);
     shadow->consumer.uncovered = 0;
 }
 

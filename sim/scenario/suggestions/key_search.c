@@ -21,9 +21,9 @@
 static double key_weight(const struct key *key, enum key_place asked)
 {
     /* These sections rank lower: their keys resemble common ones, as `check.kills` does, or few commands read them. */
-    static const bool rare[KEY_PLACES] = {
-        [IN_CHECK] = true,  [IN_SIZES] = true,   [IN_PROGRAM] = true, [IN_ROLE] = true,
-        [IN_BROKER] = true, [IN_WEIGHTS] = true, [IN_FIGURES] = true};
+    static const bool rare[KEY_PLACES] = {[IN_CHECK] = true,  [IN_SIZES] = true,  [IN_PROGRAM] = true,
+                                          [IN_ROLE] = true,   [IN_BROKER] = true, [IN_WEIGHTS] = true,
+                                          [IN_FIGURES] = true};
     const struct key *parent = key_parent(key);
     bool is_action = key->place == IN_FAULT && !parent;
     double weight = key->tier == TIER_BASIC || is_action ? WEIGHT_BASIC : 1;

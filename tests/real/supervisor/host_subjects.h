@@ -265,7 +265,7 @@ static void subject_call_forms(void)
     MUST(page != MAP_FAILED);
     for (size_t i = 0; i < G_N_ELEMENTS(forms); i++) {
         void *code = memcpy(page + MARGIN_BYTES + i * sizeof forms[i], forms[i], sizeof forms[i]);
-        ssize_t (*reader)(int, void *, size_t) = (ssize_t(*)(int, void *, size_t))(uintptr_t)code;
+        ssize_t (*reader)(int, void *, size_t) = (ssize_t (*)(int, void *, size_t))(uintptr_t)code;
         reads_need_no_stop(reader);
         MUST(reader(-1, NULL, 0) == -EBADF);
     }

@@ -390,10 +390,7 @@ static void subject_asks_outside(void)
     sleep(3600);
 }
 
-#define SUBJECT(name)                                                                                                  \
-    {                                                                                                                  \
-#name, subject_##name                                                                                          \
-    }
+#define SUBJECT(name) {#name, subject_##name}
 static const struct {
     const char *name;
     void (*run)(void);

@@ -9,8 +9,7 @@
 
 /* ---- JSON ---- */
 
-struct export
-{
+struct export {
     GString *text;
     GRegex *literal, *password, *secret_key;
     guint masked;
@@ -116,7 +115,7 @@ static GArray *lines_align(char **before, char **after)
     for (char **old = before, **new = after; old[1] != NULL || new[1] != NULL;) {
         struct diff_line line = {' ', *old, (guint)(old - before), (guint)(new - after)};
         char **old_later = g_hash_table_lookup(last_after, *old), **new_later = g_hash_table_lookup(last_before, *new);
-        bool old_stays = old_later != NULL && old_later >= new, new_was = new_later != NULL &&new_later >= old;
+        bool old_stays = old_later != NULL && old_later >= new, new_was = new_later != NULL && new_later >= old;
         if (old[1] == NULL || new[1] == NULL || !g_str_equal(*old, *new))
             line.sign = new[1] == NULL || (old[1] != NULL && (!old_stays || new_was)) ? '-' : '+';
         line.text = line.sign == '+' ? *new : *old;

@@ -162,10 +162,10 @@ void proof_json(struct json *json, const struct experiment *experiment)
 {
     static const char *const kinds[] = {
         [HARM_LOSS] = "loss", [HARM_PUBLISH] = "publish", [HARM_DELIVERY] = "delivery", [HARM_LATE] = "late"};
-    static const char *const findings[] = {
-        [FINDING_UNPROVED] = "unproved", [FINDING_NO_FAULT] = "no-fault",       [FINDING_NEEDED] = "needed",
-        [FINDING_EACH] = "each",         [FINDING_HELPED] = "each-with-others", [FINDING_PARTS] = "parts",
-        [FINDING_OBSERVED] = "observed"};
+    static const char *const findings[] = {[FINDING_UNPROVED] = "unproved",       [FINDING_NO_FAULT] = "no-fault",
+                                           [FINDING_NEEDED] = "needed",           [FINDING_EACH] = "each",
+                                           [FINDING_HELPED] = "each-with-others", [FINDING_PARTS] = "parts",
+                                           [FINDING_OBSERVED] = "observed"};
     const struct proof *proof = explanation_of(experiment)->proof;
     if (proof == NULL)
         return;

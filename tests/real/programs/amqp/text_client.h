@@ -26,14 +26,8 @@ static amqp_bytes_t last_properties;
             __VA_ARGS__                                                                                                \
         }                                                                                                              \
     }
-#define TEXT(name, text)                                                                                               \
-    {                                                                                                                  \
-        B(name), field_of_text(text)                                                                                   \
-    }
-#define NUMBER(name, number)                                                                                           \
-    {                                                                                                                  \
-        B(name), field_of_integer(number)                                                                              \
-    }
+#define TEXT(name, text) {B(name), field_of_text(text)}
+#define NUMBER(name, number) {B(name), field_of_integer(number)}
 #define SAY(NAME, name, ...) fixture_method(fixture, me, on, AMQP_##NAME##_METHOD, &(amqp_##name##_t){__VA_ARGS__})
 #define DECLARE(name, ...) SAY(QUEUE_DECLARE, queue_declare, .queue = B(name), .nowait = 1, __VA_ARGS__)
 #define COUNT(name) SAY(QUEUE_DECLARE, queue_declare, .queue = B(name), .passive = 1)

@@ -4,7 +4,7 @@
 
 #include "tests/real/programs/serve/fake_program.h"
 
-#define MS(count) ((int64_t)(count)*NS_PER_MS)
+#define MS(count) ((int64_t)(count) * NS_PER_MS)
 
 enum { SENDER = 1, WORKER, GAP_MS = 200, FAULT_MS = 5100, BACK_MS = 6100, END_MS = 120000, LAST = 25 };
 enum { RESET = AFFECTS_PROGRAM, KILL = AFFECTS_PROGRAM | AFFECTS_DEAD, CRASH = AFFECTS_DEAD };

@@ -263,7 +263,7 @@ static void write_a_mapped_file_asynchronously(void)
     aio_context_t context = 0;
     struct iocb order = {.aio_lio_opcode = IOCB_CMD_PWRITE,
                          .aio_fildes = (uint32_t)open("log", O_RDWR),
-                         .aio_buf = (uintptr_t) "new",
+                         .aio_buf = (uintptr_t)"new",
                          .aio_nbytes = 3,
                          .aio_rw_flags = RWF_DSYNC};
     MUST(mmap(NULL, 1, PROT_WRITE, MAP_SHARED, (int)order.aio_fildes, 0) != MAP_FAILED);

@@ -632,10 +632,7 @@ struct driver {
     void (*run)(void);
 };
 
-#define DRIVER(run)                                                                                                    \
-    {                                                                                                                  \
-#run, run                                                                                                      \
-    }
+#define DRIVER(run) {#run, run}
 
 static const struct driver drivers[] = {
     DRIVER(each_host_has_its_own_ports_and_its_own_localhost),
