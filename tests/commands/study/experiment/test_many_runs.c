@@ -183,9 +183,10 @@ static void a_series_keeps_the_details_of_only_its_first_runs(G_GNUC_UNUSED void
 static void a_recorder_knows_the_size_of_its_copy(G_GNUC_UNUSED void **state)
 {
     GPtrArray *owner;
-    g_autoptr(GPtrArray) scenarios = scenarios_expecting(
-        "", "vary: {producers.p.rate: [30/s, 3000/s], consumers.c.service: [0s, 1s], measures.window: [1ms, 1s]}\n",
-        &owner);
+    static const char lossless[] = /* a recorder that has seen a message vanish cannot be copied */
+        "vary: {producers.p.rate: [30/s, 3000/s], consumers.c.service: [0s, 1s], measures.window: [1ms, 1s],\n"
+        "  queues.q.confirm-after: [all]}\n";
+    g_autoptr(GPtrArray) scenarios = scenarios_expecting("", lossless, &owner);
     for (guint i = 0; i < scenarios->len; i++) {
         struct world_shape *shape = shape_new(scenarios->pdata[i], SHAPE_RUN);
         struct recorder *recorder = recorder_new(shape->scenario, shape->node_count, shape->client_count);
@@ -194,6 +195,7 @@ static void a_recorder_knows_the_size_of_its_copy(G_GNUC_UNUSED void **state)
                         (struct engine_limits){.events = G_MAXUINT64, .last_ns = shape->scenario->duration_ns - 1});
         size_t before = heap_bytes();
         struct recorder *copy = recorder_copy(recorder);
+        assert_non_null(copy);
         assert_in_range(heap_bytes() - before, 0, 2 * recorder_bytes(recorder));
         recorder_free(copy);
         recorder_free(recorder);
