@@ -107,6 +107,7 @@ guint metric_width(enum metric metric)
 bool metric_exists(const char *name)
 {
     for (const struct metric_row *row = metric_rows; row < metric_rows + METRICS; row++) {
+        // NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): GLib's macro tests for NULL
         const char *rest = g_str_has_prefix(name, row->name) ? name + strlen(row->name) : NULL;
         if (rest != NULL && (row->type == METRIC_HISTOGRAM
                                  ? g_strv_contains((const char *const[]){"_bucket", "_count", "_sum", NULL}, rest)

@@ -29,6 +29,7 @@ static struct survey_goal overview_goal(const GPtrArray *cells, enum matrix_meas
 
 static struct experiment *worst_cell(const struct scenario *scenario, const GPtrArray *cells, struct survey_goal goal)
 {
+    // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a scenario with points has cells
     const struct candidate current = {.variant = scenario, .cells = (struct experiment **)cells->pdata};
     const struct experiment *nearest = goal.path == NULL && cells->len > 1 ? candidate_worst_cell(&current) : NULL;
     struct experiment *worst = cells->pdata[0];

@@ -91,7 +91,7 @@ static void record_place(struct pool *pool, guint64 number, void *record)
         g_hash_table_insert(pool->waiting, GSIZE_TO_POINTER(number), record);
     else if (work->free != NULL)
         work->free(record);
-    while (pool->accepted < pool->end &&
+    while (work->accept != NULL && pool->accepted < pool->end &&
            g_hash_table_steal_extended(pool->waiting, GSIZE_TO_POINTER(pool->accepted), NULL, &record)) {
         struct task task = task_at(work, pool->accepted++);
         if (!work->accept(work->context, &task, record))

@@ -60,6 +60,7 @@ void wires_step_routed(struct simulator *sim, const struct guest_input *input)
     struct address address = {.exchange = ADDRESS_QUEUES, .count = input->queue_count, .words = input->queues};
     step->input[0].flags = INPUT_ADDRESSED;
     step->address = &address;
+    // NOLINTNEXTLINE(clang-analyzer-core.StackAddressEscape): wires_step() clears the pointer
     wires_step(sim, step->input[0].part);
 }
 
@@ -87,6 +88,7 @@ static void news_send(struct simulator *sim, uint32_t node, const struct guest_i
                                       .config = &sim->shape->broker[node]};
     wires_step_begin(sim->wires, node, PART_ACTOR_DECLARE);
     sim->wires->step.declaration = &declaration;
+    // NOLINTNEXTLINE(clang-analyzer-core.StackAddressEscape): wires_step() clears the pointer
     wires_step(sim, node);
 }
 

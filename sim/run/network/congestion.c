@@ -67,6 +67,7 @@ static void epoch_set_rate(struct congestion *congestion, int64_t now_ns, int64_
     struct cubic_epoch *epoch = &congestion->epoch;
     uint32_t window = congestion->window;
     uint32_t acks_per_reno_step = window * (BETA_SCALE + BETA) / (3 * (BETA_SCALE - BETA)); /* RFC 9438, 4.3 */
+    // NOLINTNEXTLINE(clang-analyzer-core.DivideZero): a window has at least one packet
     epoch->reno_window += epoch->reno_acks / acks_per_reno_step;
     epoch->reno_acks %= acks_per_reno_step;
     int64_t age_ms = ns_later(now_ns - epoch->began_ns, round_trip_ns) / NS_PER_MS;
@@ -91,6 +92,7 @@ static void congestion_avoid(struct congestion *congestion, uint32_t acked, int6
         epoch_set_rate(congestion, now_ns, round_trip_ns);
     /* The acknowledgements that were counted at a slower rate earn at most one step. */
     congestion->acks = smaller(congestion->acks, epoch->acks_per_step) + acked;
+    // NOLINTNEXTLINE(clang-analyzer-core.DivideZero): a new epoch has rated no window, so the rate is set
     congestion->window = smaller(congestion->window + congestion->acks / epoch->acks_per_step, WINDOW_MAX);
     congestion->acks %= epoch->acks_per_step;
 }

@@ -629,8 +629,9 @@ static void sets_fit(struct loading *loading, const struct fit *long_fit, const 
             longest = fit;
         tree_put(sets, name, set_fit(loading, fit, set));
     }
-    if (longest)
-        lengthening_note(longest, root);
+    if (longest == NULL)
+        return;
+    lengthening_note(longest, root);
     if (longest == long_fit)
         shortening_note(long_fit, root);
 }

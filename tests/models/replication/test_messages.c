@@ -28,7 +28,7 @@ struct members {
 static void member_add(struct members *list, const void *at, size_t size, uint64_t max)
 {
     assert_true(list->count < MEMBERS_MAX);
-    list->member[list->count++] = (struct member){(size_t)((const char *)at - (const char *)list->message), size, max};
+    list->member[list->count++] = (struct member){(uintptr_t)at - (uintptr_t)list->message, size, max};
 }
 #define MEMBER(list, member, max) member_add(list, &(member), sizeof(member), max)
 
