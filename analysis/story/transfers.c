@@ -142,7 +142,7 @@ void transfers_applied(struct transfers *transfers, int64_t time_ns, const struc
 {
     bool drops = action->kind == ACTION_BREAK || action->kind == ACTION_CRASH || action->kind == ACTION_GIVE_UP ||
                  action->kind == ACTION_HANG_UP || action->kind == ACTION_NOTICE ||
-                 action->kind == ACTION_DISK_ERROR;
+                 action->kind == ACTION_DISK_ERROR || action->kind == ACTION_DROP;
     if (action->kind == ACTION_DELIVER) {
         GQueue *lane = lane_of(transfers, action->connection, action->end);
         transfer_end(transfers, g_queue_pop_head(lane), time_ns, TRANSFER_ARRIVED);

@@ -245,10 +245,12 @@ static bool fault_hit(struct simulator *sim, uint32_t fault, uint32_t actor)
                    (kind->slows == FAULT_SLOWS_CPU && autoscaler_keeps_off(sim, actor)) ||
                    (crashes_later && world_is_enabled(sim->world, &serve));
     bool zone_is_off = kind == &fault_power_off && sim->scenario->faults[fault].target.zone != 0;
-    if (!reached && zone_is_off && !autoscaler_keeps_off(sim, actor))
+    if (!reached && zone_is_off && !autoscaler_keeps_off(sim, actor)) {
         sim->host_slots[actor].silent = true; /* it is already down, and cannot restart until its zone has power */
-    else if (!reached || (kind->begin != NULL && !kind->begin(sim, fault, actor)))
+        network_power_lost(sim, actor);
+    } else if (!reached || (kind->begin != NULL && !kind->begin(sim, fault, actor))) {
         return false;
+    }
     fault_started(sim, fault, actor, actor);
     if ((kind->effects & FAULT_CRASHES) && !crashes_later) {
         fault_wake(sim, actor);
@@ -529,6 +531,8 @@ void fault_crash(struct simulator *sim, uint32_t fault, uint32_t actor, bool pow
     bool killed = (scenario->kind->ways ? scenario->kind->ways[scenario->how] : scenario->kind) == &fault_kill;
     sim->host_slots[actor].unnoticed = killed && sim->scenario->ignores_kills && shape_is_node(sim->shape, actor);
     simulator_apply(sim, &action);
+    if (power)
+        network_power_lost(sim, actor);
 }
 
 /* A node can be killed during its shutdown. It then stays down until both faults have ended. */

@@ -77,6 +77,7 @@ struct lane {            /* one direction of one connection */
     bool answered;           /* ... the last frame of this end has followed one from the other end promptly */
     uint8_t orphan;          /* ... enum orphan, of the other end */
     uint8_t crossing;        /* the sender's zone * ZONES_MAX + the receiver's zone; 0: it stays within a zone */
+    bool sender_lost_power;  /* nothing retransmits its frames and heartbeats */
     uint16_t impairments;    /* active `delay` and `packet-loss` faults; host_slot.impaired lists them */
 };
 
@@ -254,6 +255,9 @@ void network_send_unacknowledged(struct simulator *sim, uint32_t connection);
 void network_delay(struct simulator *sim, uint32_t connection, unsigned end, int64_t ns);
 /* The node at this end has lost its power, and its peer is a node. */
 void network_peer_forgets(struct simulator *sim, uint32_t connection, unsigned end);
+void network_power_lost(struct simulator *sim, uint32_t actor); /* after its process has died */
+/* The last `count` frames on their way to this end will never arrive, because their sender has lost its power. */
+void network_drop_frames(struct simulator *sim, uint32_t connection, unsigned end, uint32_t count);
 void network_booted(struct simulator *sim, uint32_t node);           /* it connects to its peers */
 void network_send_stray(struct simulator *sim, uint32_t connection); /* PENDING_STRAY */
 void network_closed(struct simulator *sim, uint32_t connection);

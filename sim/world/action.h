@@ -52,6 +52,8 @@ enum action_kind {
     ACTION_STALL,  /* connection, end: the consumer at the other end takes no further messages (coverage_goals.h) */
     ACTION_RESUME, /* connection, end: it takes them again */
     ACTION_REPEAT, /* the last `argument` actions repeat for ever. It ends a counterexample, and no part offers it */
+    /* Never in a check, where a crash decides this at once: */
+    ACTION_DROP, /* connection: one end is gone, and its last frames are lost; keep: as in BREAK */
     ACTION_KINDS,
 };
 
@@ -85,7 +87,7 @@ struct action {
     uint32_t connection; /* its number in the world */
     uint32_t argument;
     uint64_t value;
-    uint32_t keep[2];    /* BREAK */
+    uint32_t keep[2];    /* BREAK, DROP */
     uint32_t kept;       /* CRASH or cut with power: whole records after the synced part that survive */
     uint32_t pick_count;
     uint16_t picks[PICKS_MAX]; /* choices made inside the step */

@@ -368,7 +368,8 @@ static void node_crashed(struct simulator *sim, const struct action *crash)
     for (struct wire *wire = wires->wire; wire < wires->wire + GUEST_WIRES; wire++) {
         if (wire->node != crash->actor || (wire->node_end != NODE_END_OPEN && wire->serving_count == 0))
             continue;
-        if (crash->argument == ACTION_IN_FLIGHT_LOST && !wire->ending)
+        bool needs_retransmission = wire->way[TO_CLIENT].retries > 0 || way_is_cut(sim, wire->node, TO_CLIENT);
+        if ((crash->argument == ACTION_IN_FLIGHT_LOST || (crash->power && needs_retransmission)) && !wire->ending)
             way_drop(wires, &wire->way[TO_CLIENT]);
         if (!crash->power)
             client_notify(sim, wire, WIRE_RESET);

@@ -87,10 +87,21 @@ void lossy_link_send(struct simulator *sim, const struct due *token, uint64_t by
     event_schedule(sim, token->connection);
 }
 
+/* Whether the frame needed a packet that its sender could no longer send. */
+static bool frame_is_abandoned(const struct simulator *sim, const struct waiting_frame *frame)
+{
+    const struct due *token = &frame->token;
+    bool is_data = token->kind == DUE_HEARTBEAT_ARRIVES || token->argument == ACTION_DELIVER;
+    return is_data && frame->due_ns < sim->now_ns && lane_of(sim, token->connection, token->end)->sender_lost_power;
+}
+
 static void frames_deliver(struct simulator *sim, struct lossy_link *link, unsigned end, uint64_t received)
 {
     for (const struct waiting_frame *frame; (frame = frame_oldest(link, end)) != NULL && frame->ends_at <= received;) {
-        network_schedule_arrival(sim, &frame->token, frame->due_ns > sim->now_ns ? frame->due_ns : sim->now_ns);
+        if (!frame_is_abandoned(sim, frame))
+            network_schedule_arrival(sim, &frame->token, frame->due_ns > sim->now_ns ? frame->due_ns : sim->now_ns);
+        else if (frame->token.kind == DUE_ARRIVE)
+            network_drop_frames(sim, frame->token.connection, end, 1);
         fifo_drop_oldest(&link->frames[end]);
     }
 }

@@ -1,8 +1,9 @@
 /* The network. Every frame has its own latency. Each direction of a connection sends one frame at a time and keeps
  * their order, as TCP does.
  *
- * Packet loss and cuts delay frames but never lose them, because TCP sends them again. A connection that loses
- * packets has a congestion window, and is simulated packet by packet (lossy_links.h).
+ * Packet loss and cuts only delay frames, because TCP sends them again. A machine that has lost its power cannot do
+ * that, so its delayed frames are lost. A connection that loses packets has a congestion window, and is simulated
+ * packet by packet (lossy_links.h).
  *
  * A frame that reaches a cut direction, or a machine without power, waits there with all frames behind it. TCP tries
  * again after 200 ms, 400 ms, ... up to 120 s, so traffic resumes at the first retransmission after the cut has healed,
@@ -351,6 +352,28 @@ void network_peer_forgets(struct simulator *sim, uint32_t connection, unsigned e
     network_send(sim, connection, end, ACTION_DELIVER, NULL);
 }
 
+void network_power_lost(struct simulator *sim, uint32_t actor)
+{
+    for (uint32_t slot = 0; slot < shape_slots(sim->shape, actor); slot++) {
+        uint32_t connection = shape_connection_of(sim->shape, actor, slot);
+        if (connection == SHAPE_NO_CONNECTION)
+            continue;
+        unsigned peer = 1U - shape_end_of(sim->shape, connection, actor);
+        /* A connection that is still being opened can reach the restarted machine. */
+        lane_of(sim, connection, peer)->sender_lost_power = world_end_is_disconnected(sim->world, connection, peer);
+    }
+}
+
+/* The count can include packets that stand for no frame, and frames that a reset has already taken. */
+void network_drop_frames(struct simulator *sim, uint32_t connection, unsigned end, uint32_t count)
+{
+    uint32_t under_way = world_frames_under_way(sim->world, connection, end);
+    struct action drop = {.kind = ACTION_DROP, .connection = connection};
+    drop.keep[end] = under_way > count ? under_way - count : 0;
+    if (world_is_enabled(sim->world, &drop))
+        simulator_apply(sim, &drop);
+}
+
 /* In the world, the node with the higher number opens a connection, and repeats its attempts at intervals. */
 static void peer_connect_now(struct simulator *sim, uint32_t peer)
 {
@@ -479,11 +502,17 @@ static void network_release(struct simulator *sim, const struct due *due)
     const enum action_kind kinds[3] = {due->end == 1 ? ACTION_ACCEPT : ACTION_ESTABLISHED, ACTION_DELIVER,
                                        ACTION_NOTICE};
     lane->ended |= lane->stalled[2] > 0 && notice_is_real(sim, due);
+    if (lane->sender_lost_power && lane->stalled[1] > 0) {
+        network_drop_frames(sim, due->connection, due->end, lane->stalled[1]);
+        lane->stalled[1] = 0;
+    }
     for (unsigned class = 0; class < 3; class ++)
         for (; lane->stalled[class] > 0; lane->stalled[class]--)
             network_token(sim, due->connection, due->end, DUE_SERVE, kinds[class], sim->now_ns);
-    lane_heard(sim, lane, shape_actor_at(sim->shape, due->connection, due->end));
-    heartbeat_released(sim, due->connection, due->end);
+    if (!lane->sender_lost_power) {
+        lane_heard(sim, lane, shape_actor_at(sim->shape, due->connection, due->end));
+        heartbeat_released(sim, due->connection, due->end);
+    }
     lane_forget_stalls(lane);
     network_reset_forgotten(sim, due);
 }

@@ -35,6 +35,7 @@
     ROW(STALL,       "stall",       TO_END,   NONE,  END,      NONE, CONNECTION_BLOCK,       STALLS,      ANY_TIME)   \
     ROW(RESUME,      "resume",      TO_END,   NONE,  END,      NONE, CONNECTION_WRITABLE,    NOTHING,     ANY_TIME)   \
     ROW(REPEAT,      "repeat",      COUNT,    NONE,  NONE,     NONE, MONITOR_OBSERVE,        NOTHING,     NEVER)      \
+    ROW(DROP,        "drop",        BOTH,     KEEP,  NONE,     NONE, CONNECTION_BREAK,       NOTHING,     NEVER)      \
     ROW(BREAK,       "break",       BOTH,     KEEP,  NONE,     NONE, CONNECTION_BREAK,       DISCONNECTS, FAULT)
 /* clang-format on */
 

@@ -180,6 +180,18 @@ static bool detector_may_act(const struct world_shape *shape, const struct actio
     return shape_joins_nodes(shape, action->connection) && suspicion_can(shape, (enum action_kind)action->kind);
 }
 
+static bool keep_fits(const struct connection *connection, const struct action *action)
+{
+    return action->keep[0] <= connection->inbound[0].count && action->keep[1] <= connection->inbound[1].count;
+}
+
+/* Only the frames of an end that is gone can be lost without a reset. */
+static bool frames_may_drop(const struct connection *connection, const struct action *action)
+{
+    unsigned to = connection->end[0] == END_NONE;
+    return connection->end[1 - to] == END_NONE && connection->inbound[to].count > 0 && keep_fits(connection, action);
+}
+
 bool part_offers_action(const struct world_shape *shape, const void *block, const struct action *action)
 {
     const struct actor *actor = block;
@@ -248,7 +260,9 @@ bool part_offers_action(const struct world_shape *shape, const void *block, cons
         return connection->end[end] == END_OPEN && connection->heartbeats[end] > 0;
     case ACTION_BREAK:
         return connection->end[0] != END_NONE && connection->end[1] != END_NONE && !connection->disconnected[0] &&
-               action->keep[0] <= connection->inbound[0].count && action->keep[1] <= connection->inbound[1].count;
+               keep_fits(connection, action);
+    case ACTION_DROP:
+        return shape->purpose != SHAPE_CHECK && frames_may_drop(connection, action);
     case ACTION_STALL:
         return consumer_may_stall(shape, connection, action);
     case ACTION_RESUME:

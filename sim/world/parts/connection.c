@@ -9,8 +9,8 @@
  * process dies, when it receives a NOTICE, or when its failure detector closes the connection after too long a silence
  * (GIVE_UP). Frames on their way to it are then lost. Frames that it sent still arrive, and after the last of them the
  * other end receives a NOTICE, as with TCP, where the FIN or RST follows the data. A BREAK (a reset on the way)
- * disconnects both ends and decides how many frames of each direction still arrive. Until its NOTICE arrives, a
- * disconnected end keeps sending, but its frames are dropped.
+ * disconnects both ends and decides how many frames of each direction still arrive. A DROP decides the same after one
+ * end has gone. Until its NOTICE arrives, a disconnected end keeps sending, but its frames are dropped.
  *
  * If the acceptor accepts and then closes, the opener may receive ESTABLISHED and then NOTICE, or only the loss. When
  * both ends are gone, the slot is free and its block is all zero. If the opener reopens a slot before the acceptor has
@@ -382,7 +382,7 @@ static void connection_writable(const struct part_context *context, struct conne
 static void connection_break(const struct part_context *context, struct connection *connection,
                              const struct part_input *in, struct part_effects *effects)
 {
-    CHECK(connection->end[0] != END_NONE && connection->end[1] != END_NONE);
+    CHECK(connection->end[0] != END_NONE || connection->end[1] != END_NONE);
     for (unsigned end = 0; end < 2; end++) {
         CHECK(in->keep[end] <= connection->inbound[end].count);
         inbound_keep(context, connection, in, effects, end, in->keep[end]);

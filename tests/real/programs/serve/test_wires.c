@@ -93,6 +93,28 @@ static void a_cut_delays_a_publish_until_the_next_retransmission(void **state)
     play_free(play);
 }
 
+static uint64_t confirms_after_a_cut(const char *crash)
+{
+    struct play *play = play_new(ONE);
+    uint32_t first = log_in(play, 0);
+    inject(play, "cut: n1 -> program, for: 1s");
+    publish(play, first, 0, "a", CONFIRMED);
+    pass_ms(play, 100);
+    inject(play, crash);
+    pass_ms(play, 3000);
+    uint64_t confirmed = play->clients[first].confirmed;
+    play_end(play, GUEST_EXITED);
+    play_free(play);
+    return confirmed;
+}
+
+static void a_machine_without_power_retransmits_no_confirm(void **state)
+{
+    (void)state;
+    assert_int_equal(confirms_after_a_cut("kill: n1, restart: 5s"), 1);
+    assert_int_equal(confirms_after_a_cut("power-off: n1, restart: 5s"), 0);
+}
+
 static void a_slow_client_leaves_the_messages_to_others(void **state)
 {
     (void)state;
@@ -177,6 +199,7 @@ int main(void)
         cmocka_unit_test(a_confirm_takes_the_time_of_the_network_and_the_node),
         cmocka_unit_test(a_dead_machine_resets_a_connection_at_its_first_packet_after_the_restart),
         cmocka_unit_test(a_cut_delays_a_publish_until_the_next_retransmission),
+        cmocka_unit_test(a_machine_without_power_retransmits_no_confirm),
         cmocka_unit_test(a_slow_client_leaves_the_messages_to_others),
         cmocka_unit_test(a_dead_and_a_paused_node_learn_of_a_new_queue),
         cmocka_unit_test(real_and_simulated_clients_share_queues),

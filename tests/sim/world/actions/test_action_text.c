@@ -47,6 +47,7 @@ static void names_are_read_back_as_they_are_written(void **state)
         "fsync n2",
         "break web.1 - n1 keep 0 1",
         "break web.1 - n1 #2 keep 3 0",
+        "drop web.1 - n1 keep 2 0",
         "crash n1",
         "crash n1 in-flight lost",
         "crash n1 power",
