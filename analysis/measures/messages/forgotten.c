@@ -9,7 +9,7 @@
 
 struct suspect { /* a message that the broker may have forgotten in a breach */
     struct message message;
-    bool lost;
+    enum forgetting_end end;
 };
 
 struct breach_note {
@@ -65,12 +65,19 @@ static struct suspect *suspect_find(const struct forgotten *forgotten, const str
 static void suspect_add(struct forgotten *forgotten, const struct message *message)
 {
     struct suspect *suspect = g_new(struct suspect, 1);
-    *suspect = (struct suspect){.message = *message};
+    *suspect = (struct suspect){.message = *message, .end = FORGETTING_PROCESSED};
     g_ptr_array_add(forgotten->suspects, suspect);
     g_hash_table_add(forgotten->by_message, suspect);
 }
 
 /* ---- during the run ---- */
+
+/* As in the oracle's live_held_by_nodes(): a majority that lacks a message can elect a leader without it. */
+static bool broker_has(const struct recorder *recorder, uint32_t queue, const struct ledger_entry *entry)
+{
+    node_set voters = recorder->scenario->queues[queue].quorum ? recorder->watches[queue].in_sync : 0;
+    return holdings_keep(recorder, queue, entry) && 2 * bits_count(voters & ~entry->held_by) <= bits_count(voters);
+}
 
 struct ledger_search {
     struct recorder *recorder;
@@ -83,7 +90,7 @@ static void entry_examine(void *context, uint64_t sequence, struct ledger_entry 
     struct recorder *recorder = search->recorder;
     const unsigned ends = LEDGER_COMPLETED | LEDGER_REMOVED | LEDGER_DISCARDED | LEDGER_DEAD_LETTERED;
     if ((entry->flags & (LEDGER_ACKNOWLEDGED | ends)) != LEDGER_ACKNOWLEDGED ||
-        holdings_keep(recorder, search->record->partition, entry))
+        broker_has(recorder, search->record->queue, entry))
         return;
     uint32_t holder = entry->consumer - recorder->nodes;
     const struct scenario_consumer *consumer = holder < recorder->clients ? recorder->producers[holder].consumes : NULL;
@@ -92,8 +99,11 @@ static void entry_examine(void *context, uint64_t sequence, struct ledger_entry 
     struct message message = {.producer = recorder->nodes + search->record->client,
                               .sequence = sequence,
                               .route = (uint16_t)search->record->queue};
-    if (suspect_find(recorder->forgotten, &message) == NULL)
+    struct suspect *known = suspect_find(recorder->forgotten, &message);
+    if (known == NULL)
         suspect_add(recorder->forgotten, &message);
+    else
+        known->end = FORGETTING_PROCESSED; /* the oracle reports a message only once, even if it was restored */
 }
 
 static bool is_plain_queue(const struct scenario *scenario, uint32_t queue)
@@ -136,13 +146,22 @@ void forgotten_breach(struct recorder *recorder, const struct history_event *eve
     g_array_append_val(forgotten->breaches, breach);
 }
 
+void forgotten_copy_added(struct recorder *recorder, const struct message *message, const struct ledger_entry *entry)
+{
+    struct suspect *suspect = suspect_find(recorder->forgotten, message);
+    if (suspect == NULL || message_deaths(message) > 0 || (entry->flags & LEDGER_COMPLETED) != 0)
+        return;
+    if (recorder->scenario->queues[message->route].quorum && broker_has(recorder, message->route, entry))
+        suspect->end = FORGETTING_RESTORED;
+}
+
 /* ---- the end of the run ---- */
 
 void forgotten_mark_lost(struct forgotten *forgotten, const struct message *message)
 {
     struct suspect *suspect = forgotten != NULL ? suspect_find(forgotten, message) : NULL;
     if (suspect != NULL)
-        suspect->lost = true;
+        suspect->end = FORGETTING_LOST;
 }
 
 /* Adds to the forgettings of one breach, which begin at `first`. */
@@ -150,7 +169,7 @@ static void forgetting_add(GArray *list, guint first, struct forgetting added, c
 {
     for (guint i = first; i < list->len; i++) {
         struct forgetting *known = &g_array_index(list, struct forgetting, i);
-        if (known->lost != added.lost || known->example.route != added.example.route)
+        if (known->end != added.end || known->example.route != added.example.route)
             continue;
         known->count += added.count;
         if (preferred != NULL && message_key(&added.example) == message_key(preferred))
@@ -160,29 +179,30 @@ static void forgetting_add(GArray *list, guint first, struct forgetting added, c
     g_array_append_val(list, added);
 }
 
-/* Divides a breach into lost and forgotten messages. There can be more suspects than the oracle counted, so the lost
- * ones are taken first. */
+/* Divides a breach by the ends of its messages. There can be more suspects than the oracle counted, so the worst ends
+ * are taken first. */
 static void breach_divide(GArray *list, const struct forgotten *forgotten, const struct breach_note *breach,
                           const struct message *preferred)
 {
     const struct suspect *named = forgotten->suspects->pdata[breach->first];
-    struct forgetting one = {breach->time_ns, named->message, named->message, .count = 1, .lost = named->lost};
+    struct forgetting one = {breach->time_ns, named->message, named->message, .count = 1, .end = named->end};
     guint first = list->len;
     uint32_t left = breach->count - 1;
     forgetting_add(list, first, one, preferred);
-    for (int lost = 1; lost >= 0; lost--)
+    for (enum forgetting_end end = FORGETTING_LOST; end <= FORGETTING_RESTORED; end++)
         for (guint i = breach->first + 1; i < breach->end && left > 0; i++) {
             const struct suspect *suspect = forgotten->suspects->pdata[i];
-            if (suspect->lost != lost || suspect_find(forgotten, &suspect->message) != suspect)
+            if (suspect->end != end || suspect_find(forgotten, &suspect->message) != suspect)
                 continue;
             one.example = suspect->message;
-            one.lost = suspect->lost;
+            one.end = end;
             forgetting_add(list, first, one, preferred);
             left--;
         }
     struct message unnamed = {.route = named->message.route};
+    struct forgetting rest = {breach->time_ns, named->message, unnamed, left, FORGETTING_PROCESSED};
     if (left > 0)
-        forgetting_add(list, first, (struct forgetting){breach->time_ns, named->message, unnamed, left, false}, NULL);
+        forgetting_add(list, first, rest, NULL);
 }
 
 GArray *recorder_forgettings(const struct recorder *recorder, const struct message *preferred)
@@ -200,7 +220,7 @@ void forgotten_close(struct recorder *recorder)
     for (guint i = 0; i < list->len; i++) {
         const struct forgetting *forgetting = &g_array_index(list, struct forgetting, i);
         struct queue_traffic *traffic = &recorder->traffic[forgetting->example.route];
-        if (forgetting->lost)
+        if (forgetting->end != FORGETTING_PROCESSED)
             continue;
         traffic->counts.forgotten += forgetting->count;
         if (forgetting->example.sequence > 0)

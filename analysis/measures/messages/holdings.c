@@ -6,6 +6,7 @@
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/messages/dead_letters.h"
 #include "analysis/measures/messages/drain_time.h"
+#include "analysis/measures/messages/forgotten.h"
 #include "models/contract/observed_host.h"
 
 /* A follower that is down still has the messages that its leader has removed since. */
@@ -47,6 +48,8 @@ void holdings_add(struct recorder *recorder, const struct observation *seen)
         hold->copies++;
     entry->held_by |= node;
     hold->present = 1;
+    if (recorder->forgotten != NULL)
+        forgotten_copy_added(recorder, &seen->message, entry);
 }
 
 void holdings_remove(struct recorder *recorder, const struct observation *seen)

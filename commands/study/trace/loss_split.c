@@ -71,11 +71,13 @@ void loss_split_event(void *context, const struct event *event)
         split->listener(split->context, event);
     for (; is_part_of(forgetting_at(split, split->next), event); split->next++) {
         const struct forgetting *part = forgetting_at(split, split->next);
+        if (part->end == FORGETTING_RESTORED)
+            continue;
         struct event told = *event;
         told.message = part->example;
         told.queue = part->example.route;
         told.lost = part->count;
-        told.value |= part->lost ? 0 : LOST_FORGOTTEN;
+        told.value |= part->end == FORGETTING_LOST ? 0 : LOST_FORGOTTEN;
         split->listener(split->context, &told);
     }
 }

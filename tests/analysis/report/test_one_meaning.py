@@ -20,6 +20,13 @@ producers: {careful: {queue: safe, rate: 20/s}, bold: {queue: risky, rate: 20/s}
 consumers: {a: {queue: safe}, b: {queue: risky, count: 20, prefetch: 1, service: 300ms, after-disconnect: continue}}
 faults: [{at: 3s, kill: n1, restart: 1s}]
 """
+BLACKOUT = """duration: 4s
+cluster: {nodes: 3}
+queues: {q: {replication: quorum, fsync: never}}
+producers: {p: {queue: q, rate: 40/s}}
+consumers: {c: {queue: q}}
+faults: [{at: 0s, isolate: consumer c, for: 3s}, {at: 2s, power-off: all, restart: 1s}]
+"""
 NO_CONSUMER = """duration: 60s
 queues: {q: {}, qq: {}}
 producers: {web: {queue: q, rate: 5/s}}
@@ -111,6 +118,22 @@ def test_a_trace_splits_lost_and_forgotten_messages_like_the_scorecard(crashq, s
     assert min(counts) > 0 and traced(crashq) == counts
     assert sum(counts) == result["broken"][0]["breaches"]
     assert traced(crashq, result["first_lost"]["lost"]) == (1, 0)
+
+
+@pytest.mark.parametrize("nodes, rate", [(3, 10), (3, 100), (3, 1000), (4, 100), (5, 100), (7, 100)])
+def test_a_quorum_queue_has_no_forgotten_messages_if_no_worker_had_one(crashq, nodes, rate):
+    """Each node keeps another part of its log, so a majority lacks messages that the next leader can have."""
+    for seed in range(1, 4):
+        run(crashq, BLACKOUT, f"cluster.nodes={nodes}", f"producers.p.rate={rate}/s", command=("run", "--seed", seed))
+        messages = crashq.result()["messages"]
+        assert traced(crashq) == (messages["lost_total"], messages["forgotten"]) and messages["forgotten"] == 0
+
+
+def test_a_quorum_queue_forgets_only_the_messages_that_its_worker_had(crashq):
+    worker = "consumers.c={queue: q, prefetch: 60, service: 50ms, after-disconnect: continue}"
+    run(crashq, BLACKOUT, worker, "faults=[{at: 2s, power-off: all, restart: 1s}]")
+    messages = crashq.result()["messages"]
+    assert traced(crashq) == (0, messages["forgotten"]) and 0 < messages["forgotten"] <= 60
 
 
 def test_a_run_without_forgotten_messages_has_no_such_row(crashq):
