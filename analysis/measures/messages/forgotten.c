@@ -99,11 +99,8 @@ static void entry_examine(void *context, uint64_t sequence, struct ledger_entry 
     struct message message = {.producer = recorder->nodes + search->record->client,
                               .sequence = sequence,
                               .route = (uint16_t)search->record->queue};
-    struct suspect *known = suspect_find(recorder->forgotten, &message);
-    if (known == NULL)
+    if (suspect_find(recorder->forgotten, &message) == NULL)
         suspect_add(recorder->forgotten, &message);
-    else
-        known->end = FORGETTING_PROCESSED; /* the oracle reports a message only once, even if it was restored */
 }
 
 static bool is_plain_queue(const struct scenario *scenario, uint32_t queue)
@@ -153,6 +150,20 @@ void forgotten_copy_added(struct recorder *recorder, const struct message *messa
         return;
     if (recorder->scenario->queues[message->route].quorum && broker_has(recorder, message->route, entry))
         suspect->end = FORGETTING_RESTORED;
+}
+
+/* The oracle reports a message only once, so no breach shows that a restored message was forgotten again. */
+void forgotten_copies_lost(struct recorder *recorder)
+{
+    const unsigned ends = LEDGER_COMPLETED | LEDGER_REMOVED | LEDGER_DISCARDED | LEDGER_DEAD_LETTERED;
+    for (guint i = 0; recorder->forgotten != NULL && i < recorder->forgotten->suspects->len; i++) {
+        struct suspect *suspect = recorder->forgotten->suspects->pdata[i];
+        if (suspect->end != FORGETTING_RESTORED)
+            continue;
+        const struct ledger_entry *entry = holdings_entry(recorder, &suspect->message);
+        if (entry != NULL && (entry->flags & ends) == 0 && !broker_has(recorder, suspect->message.route, entry))
+            suspect->end = FORGETTING_PROCESSED;
+    }
 }
 
 /* ---- the end of the run ---- */

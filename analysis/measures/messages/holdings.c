@@ -99,6 +99,7 @@ void holdings_crashed(struct recorder *recorder, int64_t now_ns, const struct ob
 {
     if (seen->actor < recorder->nodes)
         holdings_each(recorder, &(struct crash){seen->actor, seen->position, now_ns}, crash_message);
+    forgotten_copies_lost(recorder);
 }
 
 static void forget_message(void *context, uint64_t sequence, struct ledger_entry *entry)
@@ -114,6 +115,7 @@ void holdings_recovered(struct recorder *recorder, const struct observation *see
 {
     if (seen->value == REFUSE_NOTHING)
         holdings_each(recorder, &(uint16_t){seen->actor}, forget_message);
+    forgotten_copies_lost(recorder);
 }
 
 /* ---- queue lengths ---- */

@@ -136,6 +136,15 @@ def test_a_quorum_queue_forgets_only_the_messages_that_its_worker_had(crashq):
     assert traced(crashq) == (0, messages["forgotten"]) and 0 < messages["forgotten"] <= 60
 
 
+@pytest.mark.parametrize("seed", range(1, 5))
+def test_a_restored_message_counts_if_the_queue_forgets_it_again(crashq, seed):
+    """The worker still has seven of the ten messages at the second power loss, which takes all disks."""
+    faults = "faults=[{at: 1s, power-off: all, restart: 500ms}, {at: 4s, power-off: all, disk: wipe, restart: 500ms}]"
+    worker = "consumers.c={queue: q, prefetch: 50, service: 1s, after-disconnect: continue}"
+    run(crashq, BLACKOUT, "duration=6s", "producers.p={queue: q, rate: 20/s, messages: 10}", worker, faults, command=("run", "--seed", seed))
+    assert 7 <= crashq.result()["messages"]["forgotten"] <= 10
+
+
 def test_a_run_without_forgotten_messages_has_no_such_row(crashq):
     output = run(crashq, TWO_QUEUES, "queues.risky.durable=true", "expect.lost=0")
     assert crashq.result()["messages"]["forgotten"] == 0 and row(output, "forgotten") is None
