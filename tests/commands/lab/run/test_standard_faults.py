@@ -56,7 +56,7 @@ def links(nodes, **more):
 
 
 SOON, WORKER = "uniform(9s..11s)", "consumer worker"
-# Means of 20 seeds from separate comparisons with crashq 0.8.0, for active, passive-async, passive-sync and quorum.
+# Means of 20 seeds from a separate `crashq compare` for each list of faults, for active, passive-async, passive-sync and quorum.
 KNOWN = [
     (lasting("partition", [["n1", "producer web"], ["n2", "n3", WORKER]], SOON),
      dict(lost="0 98 0 0", reordered="203 0 0 0", publish_stop="5.3 3.1 5.6 5.6", late=".15 .21 .30 .43")),
@@ -64,7 +64,7 @@ KNOWN = [
     (down("power-off", "n1", SOON, "5s"), dict(lost="0 1.5 0 0", publish_stop="0 3.3 4.1 2.8", late=".00 .18 .22 .20", divergent="224")),
     (lasting("isolate", "n1", SOON), dict(lost="0 1.1 0 0", publish_stop="0 3.1 4.5 3.0", late=".00 .15 .25 .20")),
     (links("all", latency="+100ms"), dict(publish_stop=".2 .2 .4 .4", late=".24 .24 .24 .43")),
-    (links("all", loss="10%"), dict(publish_stop=".2 .5 .9 .5", late=".15 .19 .19 .34")),
+    (links("all", loss="10%"), dict(publish_stop=".2 .5 .6 .4", late=".15 .18 .18 .35")),
     (links("n3", latency="+300ms"), dict(publish_stop=".0 .0 .6 .0")),
     (down("power-off", "n1", SOON, "10s") + down("power-off", "n2", "15s", "5s"),
      dict(lost="0 5.5 0 0", publish_stop="5.4 6.9 8.4 5.1", late=".00 .51 .57 .61")),
