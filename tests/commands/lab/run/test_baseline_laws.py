@@ -44,16 +44,24 @@ def changed(scenario, key, value):
     return new
 
 
+def pair(seed, changes):
+    """The changed key, the old scenario and the new one. Neither has a setting without effect, which would be an error."""
+    old = system(random.Random(seed))
+    key, value = changes[seed % len(changes)]
+    if key == "producers.web.persistent":  # a quorum queue ignores it
+        old["queues"]["orders"]["replication"] = "passive"
+    new = changed(old, key, value)
+    if key == "consumers.worker.ack":
+        del new["consumers"]["worker"]["prefetch"]
+    return key, old, new
+
+
 def gates(crashq, changes):
     """Yields each seed's changed key, and the result of its gate."""
     for seed in SEEDS:
-        old = system(random.Random(seed))
-        key, value = changes[seed % len(changes)]
-        if key == "producers.web.persistent":  # a quorum queue ignores it
-            old["queues"]["orders"]["replication"] = "passive"
+        key, old, new = pair(seed, changes)
         faults = FAULTS + (",all-machines" if key == "cluster.boot-time" else "")
-        crashq("compare", crashq.write("new.yaml", changed(old, key, value)), "--baseline", crashq.write("old.yaml", old), "--faults", faults,
-               "--jobs", 1, status=(0, 1, 3))
+        crashq("compare", crashq.write("new.yaml", new), "--baseline", crashq.write("old.yaml", old), "--faults", faults, "--jobs", 1, status=(0, 1, 3))
         yield key, crashq.result()
 
 
@@ -72,6 +80,7 @@ def test_a_harmless_change_passes(crashq):
 
 def test_a_file_passes_against_itself_even_if_it_is_harmful(crashq):
     for seed in SEEDS[:22]:
-        file = crashq.write("same.yaml", changed(system(random.Random(seed)), *HARMFUL[seed % len(HARMFUL)]))
+        _, _, harmful = pair(seed, HARMFUL)
+        file = crashq.write("same.yaml", harmful)
         crashq("compare", file, "--baseline", file, "--faults", FAULTS, "--jobs", 1)
         assert {finding["kind"] for finding in crashq.result()["baseline"]["findings"]} <= {"known"}

@@ -31,6 +31,8 @@ def with_broker_faults(rng):
                   (queue, {"confirm-after": "primary", "ship": {"every": ticks(20)}} if replication == "passive" else {})]
     for place, keys in rng.sample(weaknesses, rng.choice([0, 1, 1, 2])):
         place.update(keys)
+    if worker.get("ack") == "auto":
+        del worker["prefetch"]
     action, target = rng.choice([("kill", "leader of q"), ("power-off", "leader of q"), ("isolate", "n1"), ("pause", "leader of q"),
                                  ("kill", "consumer w.1"), ("stall", "consumer w.1"), ("stop", "consumer w")])
     scenario["faults"] = [{"at": ticks(40, 120), action: target, "restart" if action in ("kill", "power-off", "stop") else "for": ticks(30, 120)}]

@@ -33,8 +33,9 @@ def generated(rng):
     queue = rng.choice([{}, {"durable": False}, {"replication": "quorum"}, {"replication": "passive", "confirm-after": "one"},
                         {"replication": "passive", "confirm-after": "primary", "ship": {"every": "500ms"}},
                         {"replication": "passive", "kind": "log", "confirm-after": "primary"}])
-    scenario = {"duration": "6s", "drain": {"for": "8s"}, "cluster": {"nodes": 3 if "replication" in queue else 1},
-                "queues": {"q": queue | {"fsync": rng.choice(["each", "never", {"background": "1s"}])}},
+    if queue.get("durable", True):
+        queue["fsync"] = rng.choice(["each", "never", {"background": "1s"}])
+    scenario = {"duration": "6s", "drain": {"for": "8s"}, "cluster": {"nodes": 3 if "replication" in queue else 1}, "queues": {"q": queue},
                 "producers": {"p": {"queue": "q", "count": rng.randint(1, 2), "rate": rng.choice(["3/s", "6/s"])}},
                 "expect": rng.choice([{"lost": 0}, {"lost": 0}, {"duplicated": 0}, {"on-time": "99% within 1s"}, {"max-outage": "500ms"}])}
     consumer = {"queue": "q", "count": rng.randint(1, 2), "prefetch": rng.choice([1, 5]), "service": rng.choice(["20ms", "150ms"])}
@@ -47,6 +48,8 @@ def generated(rng):
         faults.append({"at": "2s", "slow-cpu": "dependency db", "factor": 20, "for": "2s"})
     elif "kind" not in queue:
         consumer["ack"] = rng.choice(["manual", "manual", "auto"])
+        if consumer["ack"] == "auto":
+            del consumer["prefetch"]
     return scenario | {"consumers": {"c": consumer}, "faults": rng.sample(faults, rng.randint(1, 2))}
 
 
