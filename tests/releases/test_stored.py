@@ -1,5 +1,6 @@
 """Opens the folder `cases` of the releases' archives, and tests that no command mixes the runs of two releases."""
 # Requires: gnuplot
+import csv
 import json
 import re
 import shlex
@@ -203,3 +204,31 @@ def test_a_survey_is_not_told_that_every_tuning_has_a_csv_report(crashq, release
     results = releases / "c6186582/results"
     assert "'tune --vary'" in crashq("report", results / "survey", "-o", "survey.csv", status=2).stderr
     crashq("report", results / "tune", "-o", "tune.csv")
+
+
+# ---- the tables of 0.10.0
+
+
+def test_a_table_of_failures_keeps_each_cell_with_its_own_number_of_seeds(crashq, stored):
+    stored("0eb698f15/results/designs")
+    rows = csv.DictReader(crashq("report", "old", "--as", "csv").stdout.splitlines())
+    lost = {row["configuration"]: (int(row["runs"]), round(float(row["value"]))) for row in rows if row["row"] == "lost"}
+    assert len(lost) == 12
+    assert lost["passive-async, faults = producers-split"] == (10, 51)
+    assert lost["active, faults = machine-dies"] == (5, 0)
+    assert lost["quorum, faults = producers-split"] == (3, 0)
+
+
+def test_a_failed_gate_keeps_its_findings(crashq, stored):
+    stored("0eb698f15/results/gate")
+    text = crashq("report", "old").stdout
+    assert re.search(r"^FAIL .*1 lost guarantee, 1 new loss and 1 worse cell", text, re.MULTILINE)
+    assert "queues.orders.replication: quorum -> passive" in text
+    assert "<failure" in crashq("report", "old", "--as", "junit").stdout
+
+
+def test_a_check_of_all_designs_keeps_its_counterexamples(crashq, stored):
+    stored("0eb698f15/results/check-designs")
+    assert "A message can be lost with passive-async" in crashq("report", "old").stdout
+    assert " is lost" in crashq("trace", "old/passive-async-lost").stdout
+    assert json.loads(crashq("replay", "old/passive-async-lost", "--json", status=1).stdout)["reproduced"]
