@@ -139,7 +139,32 @@ char *request_point_line(const struct request *request, const char *file)
     return line_end(line_begin("run", file), request, false);
 }
 
+bool cli_explains(void)
+{
+    const char *skips = g_getenv(NO_RERUNS_VARIABLE);
+    return skips == nullptr || *skips == '\0' || g_str_equal(skips, "0");
+}
+
 /* ---- parsers ---- */
+
+bool option_rerun_budget(const char *name, const char *text, void *member)
+{
+    constexpr guint most = 1000;
+    guint64 *multiple = member;
+    if (g_ascii_string_to_unsigned(text, 10, 0, most, multiple, nullptr))
+        return g_setenv(NO_RERUNS_VARIABLE, *multiple == 0 ? "1" : "0", TRUE);
+    cli_say(stderr, "crashq: --%s takes a whole number from 0 to %u, not '%s'\n", name, most, text);
+    return false;
+}
+
+bool option_no_reruns(const char *name, const char *text, [[maybe_unused]] void *member)
+{
+    if (g_str_equal(text, "0"))
+        return option_rerun_budget(name, text, &(guint64){0});
+    cli_say(stderr, "crashq: this command takes only --%s 0, not '%s'. Leave it out for the usual budget, or give "
+                    "'crashq run' another one\n", name, text);
+    return false;
+}
 
 bool option_vary(const char *name, const char *text, void *member)
 {

@@ -73,6 +73,11 @@ char *request_command_line(const char *command, const struct request *request, c
 /* The beginning of the command line for one point of a sweep: `crashq run` with the file and each --set. */
 char *request_point_line(const struct request *request, const char *file);
 
+/* Explaining a result is optional, and no verdict depends on it. False: the user has turned it off, with this variable
+ * or with --rerun-budget 0. The option sets the variable, so that it also reaches the processes that crashq starts. */
+bool cli_explains(void);
+#define NO_RERUNS_VARIABLE "CRASHQ_NO_RERUNS"
+
 /* ---- rows; the first parameter names the group in OPTIONS ---- */
 
 // clang-format off
@@ -108,6 +113,8 @@ char *request_point_line(const struct request *request, const char *file);
      PARSED(option_precision, double, seeds.precision)}
 #define OPTION_JOBS(jobs) \
     {"jobs", "N", "use N cores (default: all); the results do not depend on it", PARSED(option_jobs, guint, jobs)}
+#define OPTION_NO_RERUNS(help) \
+    {"rerun-budget", "0", help ", as " NO_RERUNS_VARIABLE "=1 does", .parse = option_no_reruns}
 #define OPTION_SHARD(shards) \
     {"shard", "I/N", "run only shard I of N, counting from 1; 'crashq merge' combines the shards", \
      PARSED(option_shard, struct shard_options, shards), .finish = shard_options_finish}
@@ -133,7 +140,8 @@ char *request_point_line(const struct request *request, const char *file);
 // clang-format on
 
 option_parser option_vary, option_seed, option_runs, option_precision, option_jobs, option_shard, option_scheduler,
-    option_tasks, option_broker, option_broker_dir, option_workload, option_scale;
+    option_tasks, option_broker, option_broker_dir, option_workload, option_scale, option_rerun_budget,
+    option_no_reruns;
 /* Sets the default of --runs, unless the command has its own, and checks that the last seed exists. */
 bool seed_options_finish(void *member);
 bool shard_options_finish(void *member); /* rejects shards together with --model */

@@ -156,18 +156,19 @@ static int audit_with_rules(const struct audit_options *options, const struct ga
 
 static int audit_main(const void *parsed)
 {
-    const struct audit_options *options = parsed;
-    const struct request *request = &options->request;
+    struct audit_options options = *(const struct audit_options *)parsed;
+    options.no_plan |= !cli_explains(); /* the plan is an audit's search for fixes */
+    const struct request *request = &options.request;
     int status = EXIT_USAGE;
     struct gate *gate = NULL;
     if (request->input.files->len == 0)
         cli_say(stderr, "crashq: audit takes one scenario, or the files of a broker. Try: crashq audit FILE\n");
     else if (request->shards.number > 0 &&
              (g_ptr_array_find_with_equal_func(request->input.files, "-", g_str_equal, NULL) ||
-              g_strcmp0(options->config, "-") == 0))
+              g_strcmp0(options.config, "-") == 0))
         cli_say(stderr, "crashq: --shard needs files that the merge can read again, not standard input\n");
-    else if (result_directory_available(request) && gate_open(&options->gate, &gate, &status))
-        status = audit_with_rules(options, gate);
+    else if (result_directory_available(request) && gate_open(&options.gate, &gate, &status))
+        status = audit_with_rules(&options, gate);
     gate_free(gate);
     return status;
 }
@@ -200,6 +201,7 @@ static const struct option_row rows[] = {
     OPTIONS_SEEDS(request.seeds, "run each case with N seeds, starting at --seed"),
     OPTIONS_INPUT(request.input),
     OPTION_JOBS(request.jobs),
+    OPTION_NO_RERUNS("imply --no-plan"),
     OPTION_SHARD(request.shards),
     {"resume", NULL, "continue an interrupted audit", FLAG(request.output.resume)},
     OPTIONS_OUTPUT(request.output),

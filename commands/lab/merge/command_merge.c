@@ -55,6 +55,7 @@ static const struct option_row rows[] = {
     {ARGUMENTS("DIR...", input.files)},
     OPTION_WORKLOAD(input.sets),
     OPTION_JOBS(jobs),
+    OPTION_NO_RERUNS("skip the search for causes and fixes"),
     {"resume", NULL, "continue an interrupted merge", FLAG(output.resume)},
     OPTIONS_OUTPUT(output),
 };

@@ -304,6 +304,7 @@ static const struct option_row rows[] = {
     {"measure", "PATH,...", "write the conclusion and only one table: these measures, or 'scorecard'", STRING(measure)},
     {"quiet", NULL, "do not print the name of the written file", FLAG(quiet)},
     {"verbose", NULL, "include the details in text output; other formats always include them", FLAG(verbose)},
+    OPTION_NO_RERUNS("skip the search for the cause of a variant's loss"),
     OPTION_MODEL,
 };
 

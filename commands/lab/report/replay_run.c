@@ -193,7 +193,7 @@ static void report_replay_run(const struct subject *subject, const char *of)
     }
     guint first = subject->report->blocks->len;
     bool has_excerpts = subject->wishes.stories && stored_excerpts_add(subject, of);
-    bool needs_cause = lost && *of != '\0' && field(subject->result, "summary.proof") == NULL;
+    bool needs_cause = cli_explains() && lost && *of != '\0' && field(subject->result, "summary.proof") == NULL;
     if (has_excerpts && !subject->wishes.slider && !subject->wishes.figures && !needs_cause)
         return;
     struct stored_run run;

@@ -97,7 +97,7 @@ static bool groups_reduce(const struct hunt *hunt, bool of_clusters)
  * in common. False: an error was printed. */
 static bool fix_seek(struct hunt *hunt)
 {
-    if (hunt_generates(hunt) || hunt_is_real(hunt) || cli_interrupted())
+    if (!cli_explains() || hunt_generates(hunt) || hunt_is_real(hunt) || cli_interrupted())
         return true;
     const struct scenario *scenario = hunt->shape->scenario;
     struct experiment *failed = experiment_new(scenario);
@@ -635,6 +635,7 @@ static const struct option_row rows[] = {
     {"rounds", "N", "with --broker: inject N cycles of random faults per seed (default: 10)",
      PARSED(rounds_parse, guint64, rounds)},
     OPTION_JOBS(request.jobs),
+    OPTION_NO_RERUNS("skip the search for causes and fixes"),
     OPTIONS_SHARDS(request.shards),
     OPTION_RESUME(request.output),
     OPTIONS_OUTPUT(request.output),

@@ -158,6 +158,7 @@ static const struct option_row rows[] = {
     OPTIONS_BROKER(request.input.sets),
     OPTION_WORKLOAD(request.input.sets),
     OPTION_JOBS(request.jobs),
+    OPTION_NO_RERUNS("skip the search for causes"),
     OPTIONS_FOLDER(request.output),
     {"quiet", NULL, "print only the reduced scenario", FLAG(request.output.quiet)},
     OPTION_MODEL,

@@ -413,6 +413,7 @@ static const struct option_row rows[] = {
     OPTIONS_INPUT(request.input),
     OPTIONS_NO_BROKER(request.input.sets),
     OPTION_JOBS(request.jobs),
+    OPTION_NO_RERUNS("skip the search for causes"),
     OPTION_SHARD(request.shards),
     OPTION_RESUME(request.output),
     OPTIONS_OUTPUT(request.output),

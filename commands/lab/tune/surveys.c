@@ -85,7 +85,7 @@ static char *survey_one(const struct scenario *scenario, const GPtrArray *cells,
         struct json json = json_reopen(text);
         if (set != NULL)
             json_string(&json, "worst_fault_set", set);
-        if (explains)
+        if (explains && cli_explains())
             cause_json(&json, surveyed, request);
         text = json_finish(&json);
     }

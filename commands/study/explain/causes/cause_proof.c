@@ -529,6 +529,8 @@ void experiment_prove(struct experiment *experiment)
 {
     if (scenario_is_real(experiment->scenario)) /* it would cost many runs, and each omitted fault changes all times */
         return;
+    if (!cli_explains())
+        return;
     struct trials *trials = &explanation_open(experiment)->trials;
     struct proof *proof = experiment->explanation->proof = g_new0(struct proof, 1);
     proof->run = experiment_telling_run(experiment);
