@@ -14,12 +14,9 @@ dependencies:
   - gnuplot=6
   # for the tests
   - cmocka=2
-  - python=3.14 # conda-forge has no pandas for 3.15 yet
-  - pytest
-  - pyyaml
-  - pandas
-  - jsonschema=4
+  - python=3.15 # `make test` adds pytest, PyYAML and pandas with pip
   - jq=1
-  - yq
   - libxml2=2
   - git=2
+  - pip
+  - pip: [jsonschema==4.26.0, yq==4.4.5] # conda-forge has no builds of their dependencies for this Python

@@ -1,6 +1,7 @@
 # Functions for the tests that build or run crashq as on another machine. Usage: . machines.bash BUILD_DIR
 # shellcheck source=tests/support/cli.bash
 . "$(dirname "${BASH_SOURCE[0]}")/../support/cli.bash"
+explains
 unset MAKEFLAGS MFLAGS MAKELEVEL MODE SAN BUILD REAL
 export JOBS=${JOBS:-2} CRASHQ_CACHE=${CRASHQ_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/crashq}
 
@@ -18,6 +19,12 @@ copy_source() {
 
 # conda_environment DIRECTORY ARGUMENT...
 conda_environment() { must micromamba create --yes --prefix "$@" --override-channels --channel conda-forge; }
+
+# install_python: creates $work/python as the install guide does. Another user or a new system cannot use this user's Python.
+install_python() {
+  conda_environment "$work/python" python=3.15 pip
+  PATH=$work/python/bin:$PATH must "$top/tests/setup" test
+}
 
 # same_demo DIRECTORY: `make demo` has written the same results there as this machine's crashq does.
 same_demo() {
@@ -61,14 +68,14 @@ same_results() {
 }
 
 # become_ordinary_user DIRECTORY: if root runs the test, user 65534 gets this directory, and runs each `as_user` command.
-unprivileged=()
+unprivileged=() user_path=$work/python/bin:/usr/local/bin:/usr/bin:/bin
 become_ordinary_user() {
   [ "$(id -u)" = 0 ] || return 0
   must chown 65534:65534 "$work"
   must chown -Rh 65534:65534 "$1"
   unprivileged=(setpriv --reuid=65534 --regid=65534 --clear-groups)
 }
-as_user() { "${unprivileged[@]}" env -i HOME="$work" PATH=/usr/local/bin:/usr/bin:/bin JOBS="$JOBS" "$@"; }
+as_user() { "${unprivileged[@]}" env -i HOME="$work" PATH="$user_path" JOBS="$JOBS" "$@"; }
 
 # skipped_only_for PATTERN: `make test` has skipped tests, and the pattern matches each reason.
 skipped_only_for() {

@@ -3,7 +3,7 @@ description: Installs the compilers and runtimes that crashq targets, which are 
 runs:
   using: composite
   steps:
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
         generate-run-shell: false
@@ -15,7 +15,7 @@ runs:
         chmod +x /usr/local/bin/gcc
         micromamba create -y -p /opt/runtimes --override-channels -c conda-forge python=3.15 pip nodejs=26 openjdk=25
         echo /opt/runtimes/bin >>"$GITHUB_PATH"
-    - uses: actions/setup-go@v5
+    - uses: actions/setup-go@v7
       with:
         go-version: "1.27"
         cache: false

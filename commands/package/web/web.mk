@@ -10,21 +10,23 @@ WEB_DATA     := $(wildcard scenarios/lessons/*.yaml scenarios/questions/*.yaml p
 # Emscripten's linker needs Debian's Node.js modules, which other builds of Node.js do not look for.
 export NODE_PATH := /usr/share/nodejs
 
-# The clang of Debian 12's Emscripten knows C23 only as c2x.
-WEB_CC = $(CCACHE) $(WEB_CLANG) -I. -isystem $(WEB_LIBRARIES)/include -isystem $(WEB_LIBRARIES)/include/json-c -D_GNU_SOURCE \
-	$(GLIB_API) -DCRASHQ_CAPS_BLOCKS -std=c2x -ffp-contract=off -Wall -Werror -MD -MP
+# Emscripten's own clang is too old for C23, so it compiles only the libraries. Its linker may lack WebAssembly's later features.
+WEB_CC = $(CCACHE) clang-22 $(WEB_TARGET) -mcpu=mvp -I. -isystem $(WEB_LIBRARIES)/include -isystem $(WEB_LIBRARIES)/include/json-c -D_GNU_SOURCE \
+	$(GLIB_API) -DCRASHQ_CAPS_BLOCKS -std=c23 -ffp-contract=off -Wall -Werror -MD -MP
 WEB_OPT := -Oz
 $(filter $(HOT:%=$(WEB_BUILD)/%/%),$(WEB_OBJ)): WEB_OPT := -O2
 # This makes memset() faster for large ranges.
 $(WEB_BUILD)/models/base/host/host_pages_web.o: WEB_OPT += -mbulk-memory
+# Otherwise, clang gives main() a name that Debian 12's Emscripten does not know.
+$(WEB_BUILD)/commands/lab/explore/jobs_web.o: WEB_OPT += -ffreestanding
 
 .PHONY: web web-files
 # Calling clang directly saves emcc's startup time for each file.
 web:
 	@command -v dpkg-query >/dev/null || { echo 'make web needs Debian, for emscripten and the sources of the libraries.' >&2; exit 1; }
 	@tests/setup web
-	+@export WEB_CLANG="clang-$$(em-config CLANG_ADD_VERSION) $$(emcc --cflags)" && \
-	  libraries=$$(JOBS=$(JOBS) commands/package/web/libraries) && $(BUILDING) web-files WEB_LIBRARIES="$$libraries"
+	+@export WEB_TARGET="$$(emcc --cflags)" && \
+	  libraries=$$(WEB_CLANG="clang-$$(em-config CLANG_ADD_VERSION) $$WEB_TARGET" JOBS=$(JOBS) commands/package/web/libraries) && $(BUILDING) web-files WEB_LIBRARIES="$$libraries"
 	@echo 'Wrote $(WEB). To try it: python3 -m http.server --bind 127.0.0.1 --directory $(WEB)'
 
 web-files: $(WEB_BUILD)/crashq.js
