@@ -24,11 +24,13 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git curl bzip2
       - run: git config --system --add safe.directory '*'
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # lint and the compatibility tests read earlier releases
       - uses: ./.github/actions/toolchain
       - run: .ci/run
+        env:
+          CHANGES_SINCE: ${{ github.event.pull_request.base.sha || (!github.event.created && !github.event.forced && github.event.before) || '' }}
 
   slow:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -37,15 +39,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [1/8, 2/8, 3/8, 4/8, 5/8, 6/8, 7/8, 8/8]
+        stage: [lint-release, mutants, browser, install, long, full-size, web, san, threads, programs, brokers, plans,
+                theory, horizon, durability, table-shortcuts, packages, aarch64, musl, compilers, conda, debian-13, fuzz, analyser,
+                fingerprints, more-brokers, more-programs]
     container:
       image: debian:12
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make curl bzip2
       - run: git config --system --add safe.directory '*'
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/toolchain
-      - run: make test-release PART=${{ matrix.part }} WERROR=1 HANG_SECONDS=5400
+      - run: make stage-${{ matrix.stage }} WERROR=1 HANG_SECONDS=5400

@@ -31,7 +31,7 @@ def simulate(crashq, name, settings):
     """Returns the runs of each queue, and whether the output warns of a known mismatch."""
     with tempfile.TemporaryDirectory() as work:
         done = subprocess.run([crashq, "run", "-", "--seed", str(SIMULATED_SEED), "--runs", str(SIMULATED_RUNS), "--jobs", "1",
-                               "--rerun-budget", "1", "--quiet", "--json", "--out", f"{work}/result",
+                               "--rerun-budget", "0", "--quiet", "--json", "--out", f"{work}/result",
                                *(f"--set={setting}" for setting in settings)], input=scenario(name), capture_output=True, text=True)
         if settings and done.returncode == INVALID and NEEDS_REPLICATION in done.stderr:
             print(f"{name} runs without --set: {done.stderr.splitlines()[0]}", file=sys.stderr)

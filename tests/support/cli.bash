@@ -9,8 +9,16 @@ crashq=$(realpath "$1/crashq") build_directory=$(realpath "$1")
 work=$(mktemp -d) aside=$(mktemp -d)
 cd "$work" || exit 1
 export XDG_STATE_HOME=$aside/state # crashq remembers the paths of brokers there
+export CRASHQ_NO_RERUNS=${CRASHQ_NO_RERUNS-1} # the search for causes and fixes often takes longer than the runs; see `explained`
 failures=0
 said=
+
+# explains: from here on, crashq searches for causes and fixes, and an audit for its plan. `explained COMMAND...`: only in this command.
+# A test needs them also to show that an explanation is absent.
+explains() { CRASHQ_NO_RERUNS=0; }
+explained() { CRASHQ_NO_RERUNS=0 "$@"; }
+
+compile() { ${CC:-gcc} -std=c23 -D_GNU_SOURCE "$@"; }
 
 # A file has the failures, so that those in a pipeline or a subshell count, however the script ends.
 fail() { printf 'after: %s\n  %s\n' "$said" "$1" | tee -a "$aside/failures"; failures=$((failures + 1)); }
@@ -102,10 +110,11 @@ sized() { if [ -z "${FULL_SIZE:-}" ]; then echo "$1"; else echo "$2"; fi; }
 # pytest_cases FILE [ARGUMENT...]: runs the cases of a pytest file, whose path is relative to the script. They can use the fixture
 # `crashq` (crashq_plugin.py). PYTEST_ADDOPTS='-k NAME' selects cases by name.
 pytest_cases() {
+  local unused_plugins=(-pno:{cacheprovider,doctest,junitxml,legacypath,logging,pastebin,stepwise,unittest}) # loading them is slow
   requires pytest
   said="pytest $*"
   CRASHQ=$crashq PYTHONPATH=$top/tests/support PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 python3 -B -m pytest -q --tb=short -p crashq_plugin \
-    -p no:cacheprovider --rootdir="$script_directory" --basetemp="$work/pytest" "$script_directory/$1" "${@:2}"
+    "${unused_plugins[@]}" --rootdir="$script_directory" --basetemp="$work/pytest" "$script_directory/$1" "${@:2}"
   case $?:${PYTEST_ADDOPTS:-} in 0:* | 5:?*) ;; *) fail 'it failed' ;; esac # 5: no case was selected
 }
 

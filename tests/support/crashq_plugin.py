@@ -7,6 +7,11 @@ import subprocess
 import pytest
 
 
+def sized(small, full):
+    """The second value with FULL_SIZE=1, as in the nightly tier, and otherwise the first."""
+    return full if os.environ.get("FULL_SIZE") else small
+
+
 class Crashq:
     """Runs crashq in an empty directory of its own."""
 
@@ -29,6 +34,21 @@ class Crashq:
     def result(self, folder="out/latest"):
         """The result.json of the last command that wrote one."""
         return json.loads((self.directory / folder / "result.json").read_text())
+
+
+def pytest_configure(config):
+    config.addinivalue_line("markers", "explains: crashq searches for causes and fixes, which cli.bash has turned off")
+    config.addinivalue_line("markers", "full_size: the case runs only with FULL_SIZE=1")
+
+
+def pytest_collection_modifyitems(items):
+    items[:] = sized([item for item in items if not item.get_closest_marker("full_size")], items)
+
+
+@pytest.fixture(autouse=True)
+def reruns(request, monkeypatch):
+    if request.node.get_closest_marker("explains"):
+        monkeypatch.delenv("CRASHQ_NO_RERUNS", raising=False)
 
 
 @pytest.fixture

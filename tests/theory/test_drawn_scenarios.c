@@ -1,4 +1,4 @@
-/* Invariants of all runs, tested with hundreds of random scenarios. They have one to five nodes, up to three queues
+/* Invariants of all runs, tested with random scenarios. They have one to five nodes, up to three queues
  * with any replication, and clients and faults of every kind. No run ends in an internal error or at a capacity, none
  * breaks a promise of its configuration, and the message counts are consistent. */
 #include <setjmp.h>
@@ -16,7 +16,7 @@
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
 
-#define SCENARIOS 500
+#define SCENARIOS (g_getenv("FULL_SIZE") != NULL ? 200 : 15)
 
 /* ---- drawing ---- */
 

@@ -4,6 +4,8 @@ import pathlib
 
 import pytest
 
+pytestmark = pytest.mark.explains
+
 TOP = pathlib.Path(__file__).parents[2]
 CASES, WORK = TOP / "tests/commands/study/explain/cases", TOP / "tests/bench/work"
 SMALL = """

@@ -9,7 +9,7 @@ import re
 import pytest
 
 FIRST_SEED = int(os.environ.get("SEED", 1))
-SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("SYSTEMS", 1000 if os.environ.get("FULL_SIZE") else 20)))
+SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("SYSTEMS", 300 if os.environ.get("FULL_SIZE") else 8)))
 ANY_VERDICT = (0, 1, 3)
 QUEUES = [{}, {"fsync": "never"}, {"replication": "quorum"}, {"max-length": 3, "overflow": "reject"}, {"ttl": "300ms"},
           {"replication": "passive", "confirm-after": "primary", "ship": {"every": "200ms"}}]

@@ -86,6 +86,7 @@ KILLED_WORKERS = {"duration": "60s", "producers": {"p": {"queue": "q", "every": 
 
 
 @pytest.mark.parametrize("expect", [{"on-time": "99% within 6s"}, {"completion.max": "6s"}], ids=["on-time", "completion"])
+@pytest.mark.explains
 def test_a_fault_that_delays_earlier_jobs_is_the_cause_and_stays_needed(crashq, expect):
     text = crashq("hunt", write(crashq, expect, **KILLED_WORKERS), "--runs", 1, "--out", "hunt", status=1).stdout
     assert "failed after kill" in text and "without a fault" not in text
@@ -94,6 +95,7 @@ def test_a_fault_that_delays_earlier_jobs_is_the_cause_and_stays_needed(crashq, 
     crashq("run", shrunk, "--set", "faults=[]")
 
 
+@pytest.mark.explains
 def test_a_failure_that_needs_no_fault_is_not_blamed_on_one(crashq):
     text = crashq("hunt", write(crashq, {"on-time": "99% within 4s"}, **KILLED_WORKERS), "--runs", 1, status=1).stdout
     assert "failed without a fault" in text and "kill:" not in text

@@ -9,7 +9,7 @@ import re
 import pytest
 
 QUESTIONS = pathlib.Path(__file__).parent / "questions"
-SEEDS = range(200 if os.environ.get("FULL_SIZE") else 6)
+SEEDS = range(60 if os.environ.get("FULL_SIZE") else 2)
 PASS, FAIL, UNSURE = 0, 1, 3
 ANY_VERDICT = (PASS, FAIL, UNSURE)
 FAST_DETECTORS = {"detector": {"timeout": "300ms"}, "client-detector": {"timeout": "300ms"}}

@@ -123,6 +123,7 @@ def test_other_scenarios_have_none_of_this(crashq):
 
 # ---- storms and bottlenecks ----
 
+@pytest.mark.explains
 def test_a_storm_names_its_trigger_and_its_retries(crashq):
     result, text = run(crashq, storm())
     reason = result["summary"]["reasons"]["storm"]
@@ -173,6 +174,7 @@ def test_redeliveries_can_sustain_a_storm(crashq):
 
 
 @pytest.mark.parametrize("workers, slots, bottleneck", [(10, 1, "db"), (1, 1, "db"), (1, 10, None)])
+@pytest.mark.explains
 def test_an_overload_is_blamed_on_the_dependency_only_if_that_is_saturated(crashq, workers, slots, bottleneck):
     result, text = run(crashq, system({"count": workers, "calls": "db"}, duration="60s", producers={"p": {"queue": "q", "rate": "15/s"}},
                                       dependencies={"db": {"concurrency": slots, "service": "100ms"}}))

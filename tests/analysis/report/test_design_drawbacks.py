@@ -5,6 +5,8 @@ import re
 
 import pytest
 
+pytestmark = pytest.mark.explains
+
 DESIGNS = {"active": {"queues.orders": {"replication": "active", "confirm-after": "majority"}}, "passive": {}}
 POWER = [{"at": "2s", "power-off": "n1", "restart": "4s"}]
 

@@ -9,6 +9,7 @@ import pytest
 CASES = pathlib.Path(__file__).with_name("cases")
 
 
+@pytest.mark.explains
 def test_an_outage_that_faults_prolong_is_not_regardless_of_them(crashq):
     crashq("run", CASES / "regardless.yaml", "--set", "faults=[]", status=1)
     calm = crashq.result()["scorecard"]["delivery_outage"]["value"]

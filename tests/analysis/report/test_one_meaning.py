@@ -5,6 +5,7 @@ import re
 import shlex
 
 import pytest
+from crashq_plugin import sized
 
 SPLIT_BRAIN = """duration: 60s
 cluster: {nodes: 5}
@@ -66,7 +67,7 @@ variants:
 
 def run(crashq, scenario, *sets, status=0, command=("run",)):
     options = [word for one in sets for word in ("--set", one)]
-    return crashq(*command, crashq.write("s.yaml", scenario), "--rerun-budget", 1, *options, status=status).stdout
+    return crashq(*command, crashq.write("s.yaml", scenario), *options, status=status).stdout
 
 
 def row(output, name):
@@ -99,7 +100,7 @@ def test_split_brain_is_unsure_and_counts_forgotten_messages(crashq):
 def test_the_printed_line_settles_the_unsure(crashq, expect):
     run(crashq, TWO_QUEUES, f"expect={{{expect}}}", status=3)
     line = settling_line(crashq.result()["expectations"][0]["advice"])
-    crashq("run", "s.yaml", "--rerun-budget", 1, "--set", f"expect={{{expect}}}", *line, status=1)
+    crashq("run", "s.yaml", "--set", f"expect={{{expect}}}", *line, status=1)
     assert [item["measure"] for item in crashq.result()["expectations"] if item["tested"] and not item["held"]] == ["messages.forgotten"]
 
 
@@ -123,7 +124,7 @@ def test_a_trace_splits_lost_and_forgotten_messages_like_the_scorecard(crashq, s
 @pytest.mark.parametrize("nodes, rate", [(3, 10), (3, 100), (3, 1000), (4, 100), (5, 100), (7, 100)])
 def test_a_quorum_queue_has_no_forgotten_messages_if_no_worker_had_one(crashq, nodes, rate):
     """Each node keeps another part of its log, so a majority lacks messages that the next leader can have."""
-    for seed in range(1, 4):
+    for seed in sized([1], [1, 2, 3]):
         run(crashq, BLACKOUT, f"cluster.nodes={nodes}", f"producers.p.rate={rate}/s", command=("run", "--seed", seed))
         messages = crashq.result()["messages"]
         assert traced(crashq) == (messages["lost_total"], messages["forgotten"]) and messages["forgotten"] == 0
@@ -167,6 +168,7 @@ def test_the_note_about_empty_queues_needs_settings_that_could_lose_messages(cra
 
 
 @pytest.mark.parametrize("queue, fate", [("{}", "unfinished"), ("{max-length: 100, overflow: drop-head}", "unserved")])
+@pytest.mark.explains
 def test_no_consumer_calls_its_late_jobs_what_the_scorecard_calls_them(crashq, queue, fate):
     output = crashq("run", crashq.write("s.yaml", NO_CONSUMER), "--set", f"queues.q={queue}", status=1).stdout
     result = crashq.result()

@@ -3,6 +3,8 @@ import re
 
 import pytest
 
+pytestmark = pytest.mark.explains
+
 VERDICTS = (0, 1, 3)
 KILL = {"at": "2s", "kill": "n1", "restart": "3s"}
 LATENCIES = {"near": {}, "far": {"network.latency": "2ms"}}

@@ -3,6 +3,10 @@ import csv
 import re
 import statistics
 
+import pytest
+
+pytestmark = pytest.mark.explains
+
 
 def per_seed(crashq, variant, measure):
     rows = csv.DictReader((crashq.directory / "out/latest/runs.csv").open())

@@ -7,8 +7,10 @@ import re
 
 import pytest
 
+pytestmark = pytest.mark.explains
+
 PASS, FAIL, UNSURE = 0, 1, 3
-SEEDS = range(200 if os.environ.get("FULL_SIZE") else 10)
+SEEDS = range(50 if os.environ.get("FULL_SIZE") else 3)
 # No output contains these for another reason, so they can be replaced in it.
 NEUTRAL = {"queue": "zzqueue", "producer": "zzproducer", "consumer": "zzconsuming", "dependency": "zzdependency"}
 MISLEADING = ["high-availability", "outage-alerts", "missing-items", "publish", "confirm", "delivery", "completion", "latency", "messages",

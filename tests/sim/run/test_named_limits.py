@@ -1,6 +1,8 @@
 """The summary names a limit if it explains an outage or a latency, and only then."""
 import pytest
 
+pytestmark = pytest.mark.explains
+
 FAR = "duration: 3s\nnetwork: {latency: 80ms}\n"
 
 # In each scenario, the limit allows less than the load at this distance.

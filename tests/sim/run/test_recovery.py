@@ -12,7 +12,7 @@ def system(worker=None, producer=None, **more):
 
 
 def run(crashq, scenario, *options):
-    crashq("run", crashq.write("s.yaml", scenario), "--rerun-budget=1", *options, status=(0, 1, 3))
+    crashq("run", crashq.write("s.yaml", scenario), *options, status=(0, 1, 3))
     return crashq.result()
 
 

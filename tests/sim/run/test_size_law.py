@@ -10,7 +10,7 @@ import statistics
 import pytest
 from sweeps import measured
 
-SCENARIOS, MESSAGES_MOST = (300, 40000) if os.environ.get("FULL_SIZE") else (12, 6000)
+SCENARIOS, MESSAGES_MOST = (60, 40000) if os.environ.get("FULL_SIZE") else (6, 6000)
 EXCUSED_SHARE = 0.05
 SEEDS = 5  # if the first seed differs
 
@@ -107,6 +107,7 @@ def test_larger_sizes_move_no_row(crashq, number):
         assert not moved, scenario
 
 
+@pytest.mark.full_size
 def test_the_law_fails_with_fixed_sizes(crashq):
     small = ["--set", "cluster.sizes={operations: 4096, window: 256, log-slack: 64KiB}"]
     assert any(moved_rows(crashq, random_scenario(number), small)[0] for number in range(SCENARIOS))

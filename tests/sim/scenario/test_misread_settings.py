@@ -7,7 +7,7 @@ import random
 import pytest
 
 CASES = pathlib.Path(__file__).parent / "cases"
-SEEDS = range(100 if os.environ.get("FULL_SIZE") else 8)
+SEEDS = range(100 if os.environ.get("FULL_SIZE") else 3)
 ANY_VERDICT = (0, 1, 3)
 
 

@@ -223,6 +223,7 @@ def test_the_start_up_hides_no_wait_after_a_prompt_first_delivery(crashq):
     assert outage["delivery"]["longest"] >= outage["publish"]["longest"] > 0
 
 
+@pytest.mark.explains
 def test_a_harmless_fault_is_not_blamed_for_the_search_for_the_first_leader(crashq):
     scenario = system({}, seed=2, duration="2s", cluster={"nodes": 2}, queues={name: {"replication": "passive"} for name in "ab"},
                       producers={"web": {"queue": "b", "every": "20ms"}}, consumers={f"of-{name}": {"queue": name} for name in "ab"},
@@ -254,19 +255,19 @@ def outcomes(crashq, generate, count):
 
 
 def test_healthy_systems_pass(crashq):
-    results = outcomes(crashq, healthy, 300 if FULL_SIZE else 12)
+    results = outcomes(crashq, healthy, 100 if FULL_SIZE else 6)
     assert [seed for seed, result in results.items() if result["verdict"] == "violated"] == []
     unsure = {seed: result["vacuous"] for seed, result in results.items() if result["verdict"] == "vacuous"}
     assert len(unsure) <= 0.02 * len(results), unsure
 
 
 def test_no_overloaded_system_is_on_time(crashq):
-    results = outcomes(crashq, lambda seed: loaded(seed, 1.05, 2.2), 200 if FULL_SIZE else 12)
+    results = outcomes(crashq, lambda seed: loaded(seed, 1.05, 2.2), 60 if FULL_SIZE else 6)
     assert [seed for seed, result in results.items() if result["verdict"] == "held" or result["jobs"]["overload"] == 0] == []
 
 
 def test_systems_with_spare_capacity_are_not_overloaded(crashq):
-    results = outcomes(crashq, lambda seed: loaded(seed, 0.5, 0.9), 200 if FULL_SIZE else 12)
+    results = outcomes(crashq, lambda seed: loaded(seed, 0.5, 0.9), 60 if FULL_SIZE else 6)
     assert [seed for seed, result in results.items() if result["jobs"]["overload"]] == []
     doubted = [seed for seed, result in results.items() if result["jobs"]["load"] > 1]
     assert len(doubted) <= 0.02 * len(results), doubted

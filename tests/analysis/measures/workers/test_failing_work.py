@@ -44,6 +44,7 @@ def test_full_names_and_stored_rows_keep_their_meaning(crashq):
     assert [result["scorecard"][row]["value"] for row in ("delivery_outage", "work_outage")] == [0, 60]
 
 
+@pytest.mark.explains
 def test_the_summary_names_the_stop_and_its_dependency(crashq):
     text = crashq("run", crashq.write("s.yaml", system({"max-outage": "1s"})), status=FAIL).stdout
     assert "Delivery stopped for 60 s" in text and "because dependency db was down" in text

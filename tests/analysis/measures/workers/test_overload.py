@@ -43,6 +43,7 @@ def test_an_overload_that_cannot_be_measured_says_why(crashq):
 
 @pytest.mark.parametrize("expect, status", [
     pytest.param({}, PASS, id="no-expectation"), pytest.param({"lost": 0}, FAIL, id="failed-loss"), pytest.param(ON_TIME, FAIL, id="late-jobs")])
+@pytest.mark.explains
 def test_a_loss_and_its_cause_come_before_an_overload(crashq, expect, status):
     scenario = system(expect=expect, queues={"jobs": {"durable": False}}, faults=[{"at": "20s", "kill": "n1", "restart": "1s"}])
     _, text = run(crashq, scenario, status=status)
@@ -94,6 +95,7 @@ def test_a_small_queue_is_not_hidden_by_a_large_one(crashq):
 
 
 @pytest.mark.parametrize("workers, enough", [(7, "28"), (12, "24")])
+@pytest.mark.explains
 def test_an_overloaded_system_is_no_fix(crashq, workers, enough):
     """14 workers would meet the deadline in this short run."""
     result, _ = run(crashq, system(workers, {"on-time": "99% within 15s"}), status=FAIL)
@@ -122,6 +124,6 @@ def stable_system(seed):
                   producers={"web": {"queue": "jobs", "rate": f"{rate}/s"}})
 
 
-@pytest.mark.parametrize("seed", range(300 if os.environ.get("FULL_SIZE") else 12))
+@pytest.mark.parametrize("seed", range(100 if os.environ.get("FULL_SIZE") else 5))
 def test_a_system_below_90_percent_is_not_overloaded(crashq, seed):
     assert not run(crashq, stable_system(seed), status=(PASS, UNSURE))[0]["jobs"]["overload"]

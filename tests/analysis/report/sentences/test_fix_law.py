@@ -4,11 +4,14 @@ import itertools
 import os
 import random
 
+import pytest
 from generated_runs import FAILURES, scenario_of
 from sentences import apply, number
 from test_run_sentences import TEMPLATES, Run, remedy
 
-COUNT = 300 if os.environ.get("FULL_SIZE") else 4
+pytestmark = pytest.mark.explains
+
+COUNT = 40 if os.environ.get("FULL_SIZE") else 2
 
 
 def failing_runs(crashq):

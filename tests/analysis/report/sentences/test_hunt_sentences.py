@@ -4,9 +4,12 @@ import functools
 import re
 import shlex
 
+import pytest
 import yaml
 from generated_searches import pick, to_hunt
 from sentences import assert_rounded, assert_sentences_are_true, numbers_of
+
+pytestmark = pytest.mark.explains
 
 # The key in the result of a swarm, and a measure of a run minus other measures.
 HARMS = {

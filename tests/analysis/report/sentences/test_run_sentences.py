@@ -9,8 +9,11 @@ import re
 import shlex
 import statistics
 
+import pytest
 from generated_runs import FAILURES, scenario_of
 from sentences import apply, assert_rounded, number, numbers_of
+
+pytestmark = pytest.mark.explains
 
 SCENARIOS = 30  # of each kind of failure
 TIME = r"[0-9.]+ (?:µs|ms|s|min)"

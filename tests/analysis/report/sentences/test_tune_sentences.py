@@ -6,8 +6,11 @@ import itertools
 import re
 import statistics
 
+import pytest
 from generated_searches import GOALS, to_tune
 from sentences import assert_rounded, assert_sentences_are_true, vary_options
+
+pytestmark = pytest.mark.explains
 
 RUNS = 6
 NOUNS = {"the publishing outage": "outage.publish.longest", "publishing availability": "availability.publish.uptime",

@@ -1,5 +1,6 @@
 # Functions for tests of 'crashq audit'. Usage: . audit.bash, after cli.bash
 # shellcheck disable=SC2154,SC2034 # cli.bash sets $top, and the tests use $inputs
+explains
 inputs=$top/tests/commands/deployment/audit/inputs
 
 # shellcheck disable=SC2016 # variables of jq

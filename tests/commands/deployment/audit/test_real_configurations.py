@@ -2,6 +2,8 @@
 import pytest
 import yaml
 
+pytestmark = pytest.mark.explains
+
 QUORUM = {"x-queue-type": "quorum"}
 ZONE = "topology.kubernetes.io/zone"
 

@@ -1,6 +1,8 @@
 """crashq check --replication prints the fewest faults that harm a message, and several queues are first checked alone."""
 import re
 
+import pytest
+
 SHOP = {"duration": "2s", "cluster": {"nodes": 3, "detector": {"timeout": "100ms"}, "client-detector": {"timeout": "100ms"}}, "queues": {"orders": {}},
         "producers": {"web": {"queue": "orders", "rate": "25/s"}}, "check": {"faults": 1},
         "consumers": {"worker": {"queue": "orders", "prefetch": 1, "service": "exponential(20ms)", "dedupe": {}}}}
@@ -11,8 +13,8 @@ def table(crashq, designs, status=0, **keys):
     return text, {design["name"]: design for design in crashq.result("table")["designs"]}
 
 
-def test_each_counterexample_has_its_faults_and_replays(crashq):
-    text, designs = table(crashq, "passive-async")
+def test_each_counterexample_has_its_faults_and_replays_and_can_fail_an_expectation(crashq):
+    text, designs = table(crashq, "passive-async", expect={"lost": 0}, status=1)
     lost = designs["passive-async"]["lost"]
     assert lost["fault_count"] == 1 and designs["passive-async"]["without-dedupe"]["fault_count"] == 1
     assert designs["passive-async"]["duplicated"]["outcome"] == "none" and "PASS" not in text
@@ -33,13 +35,13 @@ def test_a_none_says_what_the_simulation_saw(crashq):
     assert "none up to 1*" in text
 
 
+@pytest.mark.full_size
 def test_a_simulation_can_contradict_too_few_messages(crashq):
     text, designs = table(crashq, "active", check={"faults": 1, "messages": 2})
     assert designs["active"]["reordered"]["outcome"] == "none" and "contradicts the table" in text
 
 
-def test_it_can_fail_an_expectation_but_never_passes_one(crashq):
-    table(crashq, "passive-async", expect={"lost": 0}, status=1)
+def test_it_never_passes_an_expectation(crashq):
     table(crashq, "none", expect={"lost": 0}, status=3)
 
 

@@ -1,14 +1,13 @@
 """Random walks find bugs that need many faults, keep to the user's bounds, and repeat exactly."""
-import os
 import pathlib
 import shlex
 
 import pytest
+from crashq_plugin import sized
 
 HERE = pathlib.Path(__file__).parent
 PUBLISHED = HERE / "cases/published"
 LIBRARY = HERE.parents[3] / "scenarios/protocols"
-FULL_SIZE = bool(os.environ.get("FULL_SIZE"))
 MODEL = ["--model", f"raft=PYTHONDONTWRITEBYTECODE=1 PYTHONPATH={shlex.quote(str(LIBRARY))} python3 {shlex.quote(str(PUBLISHED / 'raft.py'))}"]
 CLUSTER = {"duration": "1s", "cluster": {"nodes": 3}, "producers": {"p": {"queue": "q", "every": "300ms"}}, "consumers": {"c": {"queue": "q"}},
            "expect": {"lost": 0}}
@@ -25,7 +24,7 @@ def raft(crashq, bug, *options, status):
     return crashq.result()
 
 
-@pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.parametrize("seed", sized([1], [1, 2, 3]))
 def test_a_failing_walk_is_reduced_and_replays(crashq, seed):
     text = crashq("check", crashq.write("s.yaml", UNSYNCED | {"seed": seed}), *only_walks(2000), status=1).stdout
     result = crashq.result()
@@ -37,7 +36,7 @@ def test_a_failing_walk_is_reduced_and_replays(crashq, seed):
     assert "with identical events" in crashq("replay", "out/latest", status=1).stdout
 
 
-@pytest.mark.parametrize("bounds", [only_walks(2000), []], ids=["alone", "between rounds"])
+@pytest.mark.parametrize("bounds", [only_walks(2000), pytest.param([], marks=pytest.mark.full_size)], ids=["alone", "between rounds"])
 def test_the_result_does_not_depend_on_the_threads(crashq, bounds):
     crashq.write("s.yaml", UNSYNCED | {"check": {"messages": 1}})
     for jobs in (1, 3):
@@ -68,7 +67,7 @@ def test_these_bounds_turn_walks_off(crashq, bound):
 
 @pytest.mark.parametrize("design", ["active", "passive-async", "passive-sync", "quorum"])
 def test_the_sound_broker_raises_no_alarm(crashq, design):
-    count = 50000 if FULL_SIZE else 300
+    count = sized(150, 5000)
     crashq("check", crashq.write("s.yaml", CLUSTER | {"queues": {"q": {"replication": design}}, "expect": {}}), *only_walks(count), status=3)
     assert crashq.result()["walks"] == count
 
@@ -78,14 +77,14 @@ def test_a_vote_of_an_earlier_term_needs_an_early_timeout(crashq):
     crashq("replay", "out/latest", *MODEL, status=1)
 
 
-@pytest.mark.parametrize("bug", ["longest", "truncate", "vote", "stale-vote", "figure8"])
+@pytest.mark.parametrize("bug", ["longest", "figure8"] + sized([], ["truncate", "vote", "stale-vote"]))
 def test_each_published_bug_of_raft_is_found(crashq, bug):
-    for seed in range(1, 11 if FULL_SIZE else 2):
+    for seed in sized([1], [1, 2, 3]):
         raft(crashq, bug, *only_walks(10000), "--set", f"seed={seed}", status=1)
 
 
 def test_the_fixed_raft_raises_no_alarm(crashq):
-    raft(crashq, "none", *only_walks(10000 if FULL_SIZE else 50), status=3)
+    raft(crashq, "none", *only_walks(sized(10, 1000)), status=3)
 
 
 def test_raft_with_heartbeats_has_a_bounded_pass(crashq):

@@ -23,7 +23,7 @@ def raft(crashq, model):
 @pytest.mark.parametrize("bug", ["truncate", "longest", "vote"] if os.environ.get("FULL_SIZE") else ["truncate"])
 def test_a_hunt_finds_the_bug_and_its_next_command_repeats_it(crashq, raft, bug):
     output = raft("hunt", bug, "--first", "--runs", 100, status=1).stdout
-    crashq(*shlex.split(re.search(r"^next +crashq (.*)", output, re.MULTILINE)[1]), "--rerun-budget", 1, status=1)
+    crashq(*shlex.split(re.search(r"^next +crashq (.*)", output, re.MULTILINE)[1]), status=1)
     assert not re.search(r"discarded .*, which", crashq("trace", "out/latest", "--all", *RAFT).stdout)
     assert not RAW_MESSAGE.search(output)
 

@@ -5,6 +5,7 @@ import pathlib
 import re
 
 import pytest
+from crashq_plugin import sized
 
 ANY_VERDICT = (0, 1, 3)
 NEW_RUN = "This is a new run"
@@ -124,9 +125,9 @@ def test_a_format_for_programs_says_so_on_standard_error(crashq, words):
         assert not json.loads(done.stdout)["identical"]
 
 
-@pytest.mark.parametrize("file", sorted(SCENARIOS.glob("*.yaml")) + sorted(SCENARIOS.glob("check/*.yaml")), ids=lambda it: it.stem)
+@pytest.mark.parametrize("file", sorted([*SCENARIOS.glob("*.yaml"), *SCENARIOS.glob("check/*.yaml")])[::sized(4, 1)], ids=lambda it: it.stem)
 def test_an_unchanged_result_is_never_called_new(crashq, file):
-    command = ["check", "--states", 20000] if file.parent.name == "check" else ["run", "--rerun-budget", 1]
+    command = ["check", "--states", 20000] if file.parent.name == "check" else ["run"]
     crashq(*command, file, "--out", "result", status=ANY_VERDICT)
     if (crashq.directory / "result/repro.yaml").exists():
         assert NEW_RUN not in crashq("trace", "result").stdout

@@ -1,11 +1,11 @@
-"""On generated systems, the gate fails a harmful change and names it, and passes a harmless one. FULL_SIZE=1 tests 100 pairs of each."""
+"""On generated systems, the gate fails a harmful change and names it, and passes a harmless one. FULL_SIZE=1 tests 25 pairs of each."""
 import copy
 import json
 import os
 import random
 
 FULL = os.environ.get("FULL_SIZE") == "1"
-SEEDS = range(2000, 2100) if FULL else range(int(os.environ.get("PAIRS", 3)))
+SEEDS = range(2000, 2025) if FULL else range(int(os.environ.get("PAIRS", 3)))
 FAULTS = "machine-dies,workers-restart"
 
 

@@ -67,11 +67,13 @@ def test_active_gets_no_credit_for_a_dedupe_that_the_others_lack(crashq):
     assert cells(crashq)["plain", "crash"]["duplicated"]["worse_than"] == ["shared"], "these columns are meant to compare it"
 
 
+@pytest.mark.explains
 def test_a_limit_that_slows_a_design_without_faults_is_named(crashq):
     scenario = system(network={"latency": "12ms"}, consumers={"worker": {"queue": "orders", "prefetch": 1}}, drain={"for": "1m"})
     assert re.search("'prefetch' held messages back .* with quorum", compare(crashq, scenario, "passive,quorum", "crash", "--runs=2").stdout)
 
 
+@pytest.mark.explains
 def test_the_command_for_a_failover_names_its_timeout(crashq):
     text = compare(crashq, system(), "passive", "machine-dies", "--runs=2", "--verbose").stdout
     crashq(*shlex.split(re.search("^failover +crashq (.*)", text, re.M)[1]))

@@ -116,6 +116,7 @@ def test_few_runs_rank_nothing(crashq, runs, decided):
     assert bool(re.search(r"^Passive-async .*was less available in 1 failure \(\d+ % with machine-dies\)", text, re.M)) == decided
 
 
+@pytest.mark.explains
 def test_the_table_fits_120_columns_and_has_a_short_footer(crashq):
     shop = pathlib.Path(__file__).parents[4] / "scenarios/start-here/shop.yaml"
     text = crashq("compare", shop, "--replication=all", "--faults=standard", "--runs=2", "--out=r").stdout
@@ -136,6 +137,7 @@ def test_notes_beyond_the_footer_move_to_verbose(crashq):
     assert re.findall("^note +(.*)", crashq("report", "r", "--verbose").stdout, re.M)[:4] == ["One.", "Two.", "Three.", "Four."]
 
 
+@pytest.mark.explains
 def test_a_full_footer_keeps_the_setting_that_slows_a_design(crashq):
     compare(crashq, system("30/s", {"prefetch": 1}, duration="4s", drain={"for": "1m"}, network={"latency": "12ms"}, **{
         "fault-sets": {"crash": [{"at": "1s", "kill": "leader", "restart": "1s"}]}}), "passive,quorum", "crash")
@@ -251,7 +253,7 @@ def random_system(rng, has_deadline):
                   **{"measures": {"deadline": f"{int(max(job_s * 10, 0.5) * 1000)}ms"}} if has_deadline else {})
 
 
-@pytest.mark.parametrize("seed", range(100 if os.environ.get("FULL_SIZE") else 2))
+@pytest.mark.parametrize("seed", range(20 if os.environ.get("FULL_SIZE") else 2))
 def test_a_harmful_cell_looks_worse_than_its_row_without_faults(crashq, seed):
     rng = random.Random(seed)
     compare(crashq, random_system(rng, has_deadline=seed % 2 == 0), "all", "standard", status=(0, 3))

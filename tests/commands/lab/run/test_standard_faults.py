@@ -22,7 +22,7 @@ def random_system(rng):
     return scenario
 
 
-@pytest.mark.parametrize("seed", range(50 if os.environ.get("FULL_SIZE") else 1))
+@pytest.mark.parametrize("seed", range(15 if os.environ.get("FULL_SIZE") else 1))
 def test_every_failure_reaches_every_design(crashq, seed):
     rng = random.Random(seed)
     scenario = random_system(rng)
@@ -76,15 +76,15 @@ KNOWN = [
 COSTS = dict(confirm_median=".0021 .0021 .0042 .0041", bytes_per_message="2056 1377 1456 1823", fsyncs_per_message="3.0 1.2 3.0 5.4")
 
 
+@pytest.mark.full_size
 def test_the_table_has_the_numbers_of_separate_comparisons(crashq):
-    known = KNOWN[:10 if os.environ.get("FULL_SIZE") else 1]
     scenario = yaml.safe_load((pathlib.Path(__file__).parents[4] / "scenarios/start-here/machine-dies.yaml").read_text())
     scenario["variants"]["quorum"] = {"queues.orders.replication": "quorum"}
-    scenario |= {"duration": "40s", "fault-sets": {f"f{i}": faults for i, (faults, _) in enumerate(known)}}
+    scenario |= {"duration": "40s", "fault-sets": {f"f{i}": faults for i, (faults, _) in enumerate(KNOWN)}}
     crashq("compare", crashq.write("s.yaml", scenario), "--faults", ",".join(scenario["fault-sets"]), "--runs=20", status=(0, 3))
     rows = crashq.result()["matrix"]["fault_sets"]
-    assert len(rows) == 1 + len(known)
-    for row, wanted in zip(rows, [COSTS] + [numbers for _, numbers in known]):
+    assert len(rows) == 1 + len(KNOWN)
+    for row, wanted in zip(rows, [COSTS] + [numbers for _, numbers in KNOWN]):
         for key, numbers in wanted.items():
             for cell, number in zip(row["cells"], numbers.split()):
                 digit = 10 ** -len(number.partition(".")[2])

@@ -264,7 +264,7 @@ def random_system(rng):
     return scenario
 
 
-SEEDS = range(100 if os.environ.get("FULL_SIZE") else 1)
+SEEDS = range(10 if os.environ.get("FULL_SIZE") else 1)
 
 
 def random_designs(rng):

@@ -5,6 +5,8 @@ import subprocess
 
 import pytest
 
+pytestmark = pytest.mark.explains
+
 STOP = {"name": "down", "at": "1s", "stop": "consumer worker", "restart": "10s"}
 NOTE = "--rerun-budget N"
 

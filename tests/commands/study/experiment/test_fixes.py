@@ -4,6 +4,8 @@ import re
 
 import pytest
 
+pytestmark = pytest.mark.explains
+
 LOG = "kind: log, replication: passive"
 KILL_WORKER = "{at: 3s, kill: consumer c, restart: 1s}"
 STOP_WORKER = "{at: 1s, stop: consumer c, restart: 4s}"

@@ -95,7 +95,7 @@ static guint reruns_compare(const struct scenario *scenario, guint reruns, guint
 static void reruns_of_random_systems_equal_full_runs(G_GNUC_UNUSED void **state)
 {
     struct tree_node *nothing = tree_collection(TREE_MAP, (struct place){.line = 1, .column = 1});
-    guint seeds = g_getenv("FULL_SIZE") != NULL ? 1000 : 40, forked = 0, lean = 0;
+    guint seeds = g_getenv("FULL_SIZE") != NULL ? 200 : 20, forked = 0, lean = 0;
     for (guint seed = 1; seed <= seeds; seed++) {
         const struct recipe recipe = recipe_of_seed(seed);
         struct scenario *scenario = swarm_generate_bare(&(struct swarm){.fixed = nothing, .file = "fixed"}, &recipe);

@@ -1,14 +1,9 @@
 """Reads the causes and fixes of the scenarios in cases/, and of the shipped ones."""
-import os
 import pathlib
 
 CASES = pathlib.Path(__file__).parent / "cases"
 SHIPPED = pathlib.Path(__file__).parents[4] / "scenarios"
 NO_SEARCH = ["--rerun-budget", 5]  # enough for the causes of these cases, but not for a fix
-
-
-def sized(small, full):
-    return full if os.environ.get("FULL_SIZE") else small
 
 
 def settings_of(plan):

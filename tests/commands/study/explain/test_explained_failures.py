@@ -1,5 +1,8 @@
 """The summary explains the expectation that failed, and blames only causes that a rerun confirms."""
+import pytest
 from advice import CASES, NO_SEARCH, SHIPPED
+
+pytestmark = pytest.mark.explains
 
 MACHINE = [SHIPPED / "start-here/machine-dies.yaml", "--only", "passive-sync"]
 LIMITED = {"duration": "20s", "dependencies": {"api": {"service": "1ms", "rate-limit": "5/s"}}, "queues": {"q": {}},

@@ -3,10 +3,13 @@ FIRST_SCENARIO chooses other failures."""
 import itertools
 import os
 
+import pytest
 from advice import arguments_of
 from generated_failures import scenario_of, with_a_dependency, with_broker_faults
 
-EACH = 150 if os.environ.get("FULL_SIZE") else 5
+pytestmark = pytest.mark.explains
+
+EACH = int(os.environ.get("FAILURES", 60 if os.environ.get("FULL_SIZE") else 10)) // 2
 FIRST = int(os.environ.get("FIRST_SCENARIO", 10_000))
 
 
@@ -27,7 +30,7 @@ def test_fixes_pass_fresh_seeds(crashq):
                 continue
             fixed[kind.__name__] += 1
             longest = max(longest, len(fix["changes"]))
-            fresh = crashq("run", "s.yaml", *arguments_of(fix), "--seed", 5000, "--runs", 30, "--jobs", 1, "--rerun-budget", 1,
+            fresh = crashq("run", "s.yaml", *arguments_of(fix), "--seed", 5000, "--runs", 30, "--jobs", 1, "--rerun-budget", 0,
                            "--out", "fresh", "--force", status=(0, 1, 3))
             if fresh.returncode != 0:
                 unlucky.append(f"{name}: {' '.join(arguments_of(fix))}")

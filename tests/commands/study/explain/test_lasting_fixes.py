@@ -4,6 +4,8 @@ import os
 import pytest
 from advice import CASES, arguments_of, settings_of
 
+pytestmark = pytest.mark.explains
+
 FRESH = 30 if os.environ.get("FULL_SIZE") else 2
 STOPPED_WORKER = """
 duration: 12s

@@ -2,7 +2,10 @@
 import os
 
 import pytest
-from advice import CASES, SHIPPED, arguments_of, settings_of, sized
+from advice import CASES, SHIPPED, arguments_of, settings_of
+from crashq_plugin import sized
+
+pytestmark = pytest.mark.explains
 
 FIXES = {
     "a second gap in other seeds": ([CASES / "wrong-fix.yaml", "--runs", 6],

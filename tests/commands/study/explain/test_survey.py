@@ -5,6 +5,8 @@ import statistics
 import pytest
 from advice import CASES, arguments_of, settings_of
 
+pytestmark = pytest.mark.explains
+
 # Both the slow detector and the single worker delay the jobs.
 FAILOVER = {"duration": "12s", "cluster": {"nodes": 3, "detector": {"timeout": "1s"}, "client-detector": {"timeout": "1s"}},
             "queues": {"q": {"replication": "passive"}}, "producers": {"p": {"queue": "q", "rate": "8/s"}},

@@ -7,6 +7,8 @@ import subprocess
 import pytest
 from advice import CASES, SHIPPED
 
+pytestmark = pytest.mark.explains
+
 
 @pytest.mark.parametrize("budget", [[], ["--rerun-budget", 33]], ids=["the usual budget", "a budget that ends"])
 def test_the_result_does_not_depend_on_the_threads(crashq, budget):

@@ -28,7 +28,7 @@ BEFORE_FAULT = 100  # messages
 
 
 def run(crashq, text: str, *changes: str, status: int = 0) -> dict:
-    crashq("run", crashq.write("s.yaml", text), "--rerun-budget=1", *(f"--set={change}" for change in changes), status=status)
+    crashq("run", crashq.write("s.yaml", text), *(f"--set={change}" for change in changes), status=status)
     return crashq.result()
 
 

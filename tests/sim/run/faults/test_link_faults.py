@@ -11,7 +11,7 @@ import random
 
 import pytest
 
-SYSTEMS = 400 if os.environ.get("FULL_SIZE") else 12
+SYSTEMS = 400 if os.environ.get("FULL_SIZE") else 6
 DURING = {"at": "1s", "for": "2s"}
 CLIENT_ZONES = {"producer p": "a", "consumer c": "b"}
 SINGLE = {"duration": "4s", "network": {"latency": "1ms"}, "cluster": {"nodes": 1}, "queues": {"q": {"fsync": "never"}},

@@ -16,7 +16,7 @@ def system(*faults, rate=10, **keys):
 
 def times(crashq, scenario, event, seed=1):
     """When the consumer saw this event."""
-    crashq("run", crashq.write("run.yaml", scenario), "--quiet", "--rerun-budget", 1, "--seed", seed, status=(0, 3))
+    crashq("run", crashq.write("run.yaml", scenario), "--quiet", "--seed", seed, status=(0, 3))
     events = map(json.loads, crashq("trace", "out/latest", "--all", "--only", "c.1", "--as", "jsonl").stdout.splitlines())
     return [seen["time"] for seen in events if seen["event"] == event and seen["actor"] == "c.1"]
 

@@ -11,7 +11,7 @@ def system(latency, rate, size, faults, **keys):
 
 
 def run(crashq, scenario, *arguments, status=0):
-    crashq("run", crashq.write("run.yaml", scenario), "--quiet", "--rerun-budget", 1, *arguments, status=status)
+    crashq("run", crashq.write("run.yaml", scenario), "--quiet", *arguments, status=status)
     return crashq.result()
 
 

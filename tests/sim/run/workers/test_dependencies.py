@@ -97,11 +97,11 @@ def test_retries_follow_the_geometric_series(crashq, queue, wait_in, chance, att
 # ---- the reference model ----
 
 @pytest.mark.parametrize("variant, done, done_in_last_minute, dropped", [
-    ("no-trigger", 10810, 1811, 0),
+    pytest.param("no-trigger", 10810, 1811, 0, marks=pytest.mark.full_size),
     ("storm", 1831, 0, 4241),
-    ("longer-backoff", 1831, 0, 3911),
-    ("restart-database", 1931, 0, 4807),
-    ("fewer-workers", 10810, 1811, 0),
+    pytest.param("longer-backoff", 1831, 0, 3911, marks=pytest.mark.full_size),
+    pytest.param("restart-database", 1931, 0, 4807, marks=pytest.mark.full_size),
+    pytest.param("fewer-workers", 10810, 1811, 0, marks=pytest.mark.full_size),
     ("shed-load", 10557, 1811, 253),
 ])
 def test_a_retry_storm_outlives_its_trigger(crashq, variant, done, done_in_last_minute, dropped):

@@ -9,15 +9,14 @@ from examples import EXAMPLES, SCALES, at_scale, bounds
 SUMMARIES = {"": statistics.mean, "lowest": min, "highest": max}
 PASS, FAIL, UNSURE = 0, 1, 3
 
-PART, PARTS = map(int, os.environ.get("EXAMPLES_PART", "1/1").split("/"))
-IS_GATE = os.environ.get("EXAMPLES_TIER") == "gate"
+IS_GATE = not os.environ.get("FULL_SIZE")
 
 
 def cases(is_in_gate):
-    """Makes a test run for each example of this part, at each scale."""
+    """Makes a test run for each example, at each scale."""
     return pytest.mark.parametrize("example, scale", [
         pytest.param(example, scale, id=f"{example.name}-{scale}")
-        for example in EXAMPLES[PART - 1::PARTS] for scale in SCALES if not IS_GATE or is_in_gate(example, scale)])
+        for example in EXAMPLES for scale in SCALES if not IS_GATE or is_in_gate(example, scale)])
 
 
 def simulate(crashq, example, scale, scenario, status):

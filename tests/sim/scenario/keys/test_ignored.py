@@ -193,6 +193,7 @@ def test_a_corrected_partition_cuts_the_leader_off(crashq):
     assert run(crashq)["queues"]["q"]["leader_changes"] == 1
 
 
+@pytest.mark.explains
 def test_no_fix_adds_nodes_that_a_partition_would_leave_out(crashq):
     scenario = partitioned([["n1"], ["n2"], ["n3"]], cluster={"nodes": 3, "detector": {"timeout": "300ms"}}, expect={"publish-outage": "10s"})
     assert "cluster.nodes" not in crashq("run", write(crashq, scenario), status=1).stdout

@@ -72,6 +72,7 @@ def test_a_sweep_and_a_run_mark_it_too(crashq):
     pytest.param("nats29", ["profile=nats-jetstream"], "fsync", True, id="later versions have it"),
     pytest.param("hang", ["queues.orders.consumer-timeout=2m"], "consumer-timeout", False, id="RabbitMQ checks the timeout once a minute"),
 ])
+@pytest.mark.explains
 def test_a_tested_fix_exists_in_this_version_and_type_of_queue(crashq, file, sets, key, offered):
     crashq("run", CASES / f"{file}.yaml", *(f"--set={one}" for one in sets), "--jobs=1", status=1)
     changes = (crashq.result()["summary"].get("fix") or {}).get("changes", [])

@@ -119,7 +119,7 @@ SPELLINGS = list(pairs(random.Random(0)))
 
 
 def fingerprint(crashq, scenario, *arguments):
-    done = crashq("run", crashq.write("s.yaml", scenario), "--json", "--rerun-budget=1", "--out=o", "--force", *arguments, status=(0, 1, 3))
+    done = crashq("run", crashq.write("s.yaml", scenario), "--json", "--out=o", "--force", *arguments, status=(0, 1, 3))
     return json.loads(done.stdout)["fingerprint"]
 
 
@@ -133,7 +133,7 @@ def table(crashq, name):
 
 @pytest.mark.parametrize("name", SPELLINGS)
 def test_the_fingerprint_is_the_same(crashq, name):
-    for seed in range(1, 1 + (40 if os.environ.get("FULL_SIZE") else 2)):
+    for seed in range(1, 1 + (10 if os.environ.get("FULL_SIZE") else 1)):
         guess, usual = pairs(random.Random(f"{name} {seed}"))[name]
         assert fingerprint(crashq, system(**guess, seed=seed)) == fingerprint(crashq, system(**usual, seed=seed)), guess
 

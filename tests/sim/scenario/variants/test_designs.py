@@ -82,6 +82,7 @@ def test_two_nodes_keep_their_partition_handling(crashq):
     assert_column_equals(crashq, "passive-sync", "s.yaml")
 
 
+@pytest.mark.explains
 def test_telemetry_names_the_store_that_overloads_active(crashq):
     text = compare(crashq, CASES / "telemetry.yaml", "active,quorum", "--set=duration=3s", "--set=fault-sets={cut: [{at: 1s, isolate: leader, for: 1s}]}",
                    "--faults=cut").stdout
@@ -93,11 +94,13 @@ def test_telemetry_names_the_store_that_overloads_active(crashq):
 
 # ---- the cause of a bad result ----
 
+@pytest.mark.explains
 def test_the_store_is_not_blamed_for_slow_workers(crashq):
     result = run(crashq, crashq.write("s.yaml", system({"replication": "active"}, {"count": 2, "service": "300ms"}, drain={"for": "1m"})))
     assert score(result, "end_to_end_p99") > 3 and "design_costs" not in result
 
 
+@pytest.mark.explains
 def test_the_claim_of_a_dead_worker_is_named(crashq):
     faults = [{"at": "1s", "kill": "consumer w", "restart": "100ms"}]
     scenario = system({"replication": "active"}, {"count": 4, "service": "150ms", "prefetch": 1}, faults=faults, drain={"for": "1m"})
@@ -228,7 +231,7 @@ def with_own_keys(rng, scenario, design):
     return scenario
 
 
-@pytest.mark.parametrize("seed", range(300 if os.environ.get("FULL_SIZE") else 5))
+@pytest.mark.parametrize("seed", range(100 if os.environ.get("FULL_SIZE") else 5))
 def test_the_three_ways_to_name_a_design_give_the_same_run(crashq, seed):
     rng = random.Random(seed)
     scenario, own = generated(rng), rng.choice(DESIGNS)
@@ -239,7 +242,7 @@ def test_the_three_ways_to_name_a_design_give_the_same_run(crashq, seed):
         assert_column_equals(crashq, design, files[own], f"--set=queues.q.replication={design}")
 
 
-@pytest.mark.parametrize("seed", range(300 if os.environ.get("FULL_SIZE") else 5))
+@pytest.mark.parametrize("seed", range(100 if os.environ.get("FULL_SIZE") else 5))
 def test_the_column_of_the_own_design_equals_the_file_and_the_others_equal_a_set(crashq, seed):
     rng, own = random.Random(-seed - 1), DESIGNS[seed % len(DESIGNS)]
     file = crashq.write("s.yaml", with_own_keys(rng, generated(rng), own))

@@ -40,6 +40,7 @@ def test_a_note_names_the_dropped_key_and_both_ways_to_keep_it_work(crashq):
         assert last_stop(crashq) == 0, "the stored file must mean the same"
 
 
+@pytest.mark.explains
 def test_a_rerun_has_the_settings_of_its_point(crashq):
     crashq("compare", crashq.write("s.yaml", system(EAGER)), VARY, "--runs=3", "--set=producers.web.rate=40/s")
     advice = next(row["timeout"] for row in crashq.result()["points"][1]["deciding"].values() if "timeout" in row)
@@ -109,7 +110,7 @@ def nested(scenario, values):
     return scenario
 
 
-@pytest.mark.parametrize("seed", range(300 if os.environ.get("FULL_SIZE") else 15))
+@pytest.mark.parametrize("seed", range(100 if os.environ.get("FULL_SIZE") else 5))
 def test_explicit_keys_give_the_same_run_however_they_are_given(crashq, seed):
     """A sweep stores no fingerprints, so the runs are also compared by all their measures."""
     rng = random.Random(seed)

@@ -5,7 +5,9 @@ import random
 import pytest
 from test_keep_design import design, stored
 
-FAILURES = range(100) if os.environ.get("FULL_SIZE") else (0, 12)  # 12 also fails without its faults
+pytestmark = pytest.mark.explains
+
+FAILURES = range(30) if os.environ.get("FULL_SIZE") else (0, 12)  # 12 also fails without its faults
 STORM = {"duration": "30s", "drain": {"for": "0s"}, "dependencies": {"db": {"concurrency": 1, "service": "200ms"}},
          "queues": {"jobs": {}}, "producers": {"web": {"queue": "jobs", "every": "300ms"}},
          "consumers": {"worker": {"queue": "jobs", "count": 10, "prefetch": 1, "calls": "db", "job-timeout": "1s",

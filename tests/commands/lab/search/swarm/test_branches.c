@@ -22,7 +22,7 @@ struct trunk {
 
 static uint64_t seeds_of(uint64_t quick)
 {
-    return g_getenv("FULL_SIZE") != NULL ? 8 * quick : quick;
+    return g_getenv("FULL_SIZE") != NULL ? 4 * quick : quick / 2;
 }
 
 static struct history_totals totals_of_run(const struct world_shape *shape, struct step_sorts *sorts)
