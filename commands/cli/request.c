@@ -161,8 +161,10 @@ bool option_no_reruns(const char *name, const char *text, [[maybe_unused]] void 
 {
     if (g_str_equal(text, "0"))
         return option_rerun_budget(name, text, &(guint64){0});
-    cli_say(stderr, "crashq: this command takes only --%s 0, not '%s'. Leave it out for the usual budget, or give "
-                    "'crashq run' another one\n", name, text);
+    cli_say(stderr,
+            "crashq: this command takes only --%s 0, not '%s'. Leave it out for the usual budget, or give "
+            "'crashq run' another one\n",
+            name, text);
     return false;
 }
 

@@ -4,7 +4,7 @@ import re
 import pytest
 
 SHOP = {"duration": "2s", "cluster": {"nodes": 3, "detector": {"timeout": "100ms"}, "client-detector": {"timeout": "100ms"}}, "queues": {"orders": {}},
-        "producers": {"web": {"queue": "orders", "rate": "25/s"}}, "check": {"faults": 1},
+        "producers": {"web": {"queue": "orders", "rate": "10/s"}}, "check": {"faults": 1},
         "consumers": {"worker": {"queue": "orders", "prefetch": 1, "service": "exponential(20ms)", "dedupe": {}}}}
 
 

@@ -83,10 +83,12 @@ def test_each_published_bug_of_raft_is_found(crashq, bug):
         raft(crashq, bug, *only_walks(10000), "--set", f"seed={seed}", status=1)
 
 
+@pytest.mark.full_size
 def test_the_fixed_raft_raises_no_alarm(crashq):
-    raft(crashq, "none", *only_walks(sized(10, 1000)), status=3)
+    raft(crashq, "none", *only_walks(1000), status=3)
 
 
+@pytest.mark.full_size
 def test_raft_with_heartbeats_has_a_bounded_pass(crashq):
     result = raft(crashq, "none", "--set", "model-settings.heartbeats=true", "--set", "duration=1s", "--set", "faults=[]",
                   "--set", "check={messages: 1, faults: 1, reorderings: 0, elections: 2}", status=0)

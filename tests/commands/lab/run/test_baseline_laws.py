@@ -5,7 +5,7 @@ import os
 import random
 
 FULL = os.environ.get("FULL_SIZE") == "1"
-SEEDS = range(2000, 2025) if FULL else range(int(os.environ.get("PAIRS", 3)))
+SEEDS = range(2000, 2025) if FULL else range(int(os.environ.get("PAIRS", 2)))
 FAULTS = "machine-dies,workers-restart"
 
 

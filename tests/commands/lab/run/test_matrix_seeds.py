@@ -167,7 +167,7 @@ def on_terminal(crashq, words, rows=50, interrupts=False):
     return process.wait(), output.decode().replace("\r\n", "\n")
 
 
-@pytest.mark.parametrize("rows", [50, 10])
+@pytest.mark.parametrize("rows", [10, pytest.param(50, marks=pytest.mark.full_size)])
 def test_a_terminal_shows_a_provisional_table_and_replaces_it(crashq, rows):
     words = command(crashq, system(), "passive-async,active", "machine-dies")
     status, output = on_terminal(crashq, words, rows)

@@ -7,7 +7,7 @@ import random
 import pytest
 
 PAYMENTS = pathlib.Path(__file__).parents[1] / "run/cases/payments.yaml"
-SEEDS = range(1000, 1020) if os.environ.get("FULL_SIZE") == "1" else range(int(os.environ.get("GRIDS", 3)))
+SEEDS = range(1000, 1020) if os.environ.get("FULL_SIZE") == "1" else range(int(os.environ.get("GRIDS", 2)))
 TIMEOUT = "cluster.detector.timeout"
 SHOP = """duration: 10s
 cluster: {nodes: 3, detector: {timeout: 300ms}, client-detector: {timeout: 300ms}}

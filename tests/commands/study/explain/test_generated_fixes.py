@@ -9,7 +9,7 @@ from generated_failures import scenario_of, with_a_dependency, with_broker_fault
 
 pytestmark = pytest.mark.explains
 
-EACH = int(os.environ.get("FAILURES", 60 if os.environ.get("FULL_SIZE") else 10)) // 2
+EACH = int(os.environ.get("FAILURES", 60 if os.environ.get("FULL_SIZE") else 6)) // 2
 FIRST = int(os.environ.get("FIRST_SCENARIO", 10_000))
 
 

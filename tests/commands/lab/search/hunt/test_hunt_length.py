@@ -18,10 +18,9 @@ def hunt(crashq, scenario, *options, out="hunt", status=1):
     return crashq("hunt", crashq.write("s.yaml", scenario), *options, "--out", out, status=status)
 
 
-@pytest.mark.parametrize("jobs", [1, 5])
-def test_thirty_equal_failures_give_the_result_of_thirty_seeds(crashq, jobs):
-    hunt(crashq, ALWAYS, "--jobs", jobs)
-    hunt(crashq, ALWAYS, "--runs", 30, out="thirty")
+def test_thirty_equal_failures_give_the_result_of_thirty_seeds(crashq):
+    hunt(crashq, ALWAYS, "--jobs", 5)
+    hunt(crashq, ALWAYS, "--jobs", 1, "--runs", 30, out="thirty")
     assert crashq.result("hunt") == crashq.result("thirty")
     assert [cause["seeds"] for cause in crashq.result("hunt")["causes"]] == [30]
 
