@@ -520,7 +520,7 @@ static void a_wipe_in_the_users_own_scenario_reports_the_lost_jobs(void **state)
 {
     (void)state;
     struct tale tale = {.fault = CRASH, .wipes = true, .own_fault = true, .lost = LAST - 2, .more_lost = 100};
-    assert_true(tale_score(tale).lost > 0);
+    tale_ends(tale, OUTCOME_FAILED, "");
 }
 
 /* The run has no finding, and these words say why it is no pass either. NULL: it is a pass. */
