@@ -25,11 +25,27 @@ static const struct synonym command_synonyms[] = {
 
 /* An option can have several rows. The first one that suits the command counts. */
 static const struct synonym option_synonyms[] = {
-    {"--variant", "--only"},    {"--variants", "--only"},   {"--seeds", "--runs"}, {"--repeat", "--runs"},
-    {"--iterations", "--runs"}, {"--trials", "--runs"},     {"-n", "--runs"},      {"--sweep", "--vary"},
-    {"--threads", "--jobs"},    {"-j", "--jobs"},           {"-v", "--verbose"},   {"-q", "--quiet"},
-    {"--metric", "--measure"},  {"--metrics", "--measure"}, {"--type", "--kind"},  {"--format", "--as"},
-    {"--out", "--output"},      {"--output", "--out"},      {"-o", "--out"},       {NULL, NULL},
+    {"--variant", "--only"},
+    {"--variants", "--only"},
+    {"--seeds", "--runs"},
+    {"--repeat", "--runs"},
+    {"--iterations", "--runs"},
+    {"--trials", "--runs"},
+    {"-n", "--runs"},
+    {"--sweep", "--vary"},
+    {"--threads", "--jobs"},
+    {"-j", "--jobs"},
+    {"-v", "--verbose"},
+    {"-q", "--quiet"},
+    {"--metric", "--measure"},
+    {"--metrics", "--measure"},
+    {"--type", "--kind"},
+    {"--format", "--as"},
+    {"--out", "--output"},
+    {"--output", "--out"},
+    {"-o", "--out"},
+    {"--reruns", "--rerun-budget"},
+    {NULL, NULL},
 };
 
 /* These options ask a simulation for a file that `plot` or `report` writes. `meant` is the command without a file. */

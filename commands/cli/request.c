@@ -141,8 +141,9 @@ char *request_point_line(const struct request *request, const char *file)
 
 bool cli_explains(void)
 {
+    static const char *const unset[] = {"", "0", "false", "no", "off", nullptr};
     const char *skips = g_getenv(NO_RERUNS_VARIABLE);
-    return skips == nullptr || *skips == '\0' || g_str_equal(skips, "0");
+    return skips == nullptr || g_strv_contains(unset, skips);
 }
 
 /* ---- parsers ---- */

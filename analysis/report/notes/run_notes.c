@@ -127,8 +127,6 @@ void run_notes_add(const struct subject *subject)
     else if (field(result, "summary.proof.cut_short") != NULL)
         note_add(subject, "The search for causes was cut short to save time. With '--rerun-budget N', its reruns may "
                           "cost N times as much as one run.");
-    else if (field(result, "summary.reruns_skipped") != NULL && result_outcome(result) == OUTCOME_FAILED)
-        note_add(subject, "The search for causes and fixes was off ('--rerun-budget 0' or CRASHQ_NO_RERUNS).");
     else
         untested_fixes_add(subject->report, result, "");
 }

@@ -84,6 +84,10 @@ char *fix_sentence(struct json_object *entry)
 
 void untested_fixes_add(struct report *report, struct json_object *entry, const char *command)
 {
+    if (field(entry_summary(entry), "reruns_skipped") != NULL && result_outcome(entry) == OUTCOME_FAILED)
+        report_labelled(report, BLOCK_ANSWER, "note",
+                        "The search for causes and fixes was off. To run it, leave out '--rerun-budget 0' and unset "
+                        "CRASHQ_NO_RERUNS.");
     guint count = field_count(entry_summary(entry), "fix_search.untested");
     struct json_object *first = field_item(entry_summary(entry), "fix_search.untested", 0);
     if (count == 0)

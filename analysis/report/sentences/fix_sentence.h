@@ -11,7 +11,7 @@ char *side_effects_words(struct json_object *plan); /* "": nothing got worse */
 
 /* Of a run, a variant or a hunt, without a capital and a full stop. NULL: it has no fix. */
 char *fix_sentence(struct json_object *entry);
-/* Adds a note if the search ended before it had tested all changes. `command` can raise its budget. */
+/* Adds a note if the search was off, or ended before it had tested all changes. `command` can raise its budget. */
 void untested_fixes_add(struct report *report, struct json_object *entry, const char *command);
 /* Adds the fixes of a comparison's variants as lines with a label. */
 void variant_fixes_add(struct report *report, const GPtrArray *entries);

@@ -95,6 +95,7 @@ static void json_variants(struct json *json, const struct comparing *comparing)
         harm_json(json, experiment);
         failures_json(json, experiment);
         fix_json(json, explanation_of(experiment)->fix);
+        reruns_skipped_json(json, experiment->scenario);
         idle_json(json, experiment);
         experiment_injected_json(json, experiment);
         json_close(json, '}');

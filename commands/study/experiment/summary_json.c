@@ -132,6 +132,7 @@ void summary_json(struct json *json, const struct experiment *experiment)
     outages_json(json, experiment);
     proof_json(json, experiment);
     fix_json(json, explanation_of(experiment)->fix);
+    reruns_skipped_json(json, experiment->scenario);
     faults_json(json, experiment);
     backlog_json(json, experiment);
     tests_json(json, experiment->results);

@@ -266,6 +266,8 @@ char *hunt_json(const struct hunt *hunt)
     }
     json_close(&json, ']');
     fix_json(&json, hunt->fix);
+    if (!hunt_generates(hunt))
+        reruns_skipped_json(&json, hunt_scenario(hunt));
     if (hunt_labels(hunt))
         json_excused(&json, hunt->excused);
     json_risk(&json, hunt_scenario(hunt), hunt->risk);

@@ -167,8 +167,6 @@ void proof_json(struct json *json, const struct experiment *experiment)
                                            [FINDING_HELPED] = "each-with-others", [FINDING_PARTS] = "parts",
                                            [FINDING_OBSERVED] = "observed"};
     const struct proof *proof = explanation_of(experiment)->proof;
-    if (!cli_explains() && !scenario_is_real(experiment->scenario))
-        json_bool(json, "reruns_skipped", true);
     if (proof == NULL)
         return;
     json_open(json, "proof", '{');

@@ -50,6 +50,7 @@ def test_a_command_skips_its_searches_and_keeps_its_verdict(crashq, monkeypatch,
     assert skipped == crashq.result("variable")
     assert searched <= keys_of(explained)
     assert not (searched | {"proof"}) & keys_of(skipped)
+    assert ("search for causes and fixes was off" in crashq("report", "option").stdout) == ("fix" in searched)
     assert [pair for pair in members(skipped) if pair[0] in DECISIVE] == [pair for pair in members(explained) if pair[0] in DECISIVE]
 
 
@@ -86,7 +87,7 @@ def test_only_a_failed_run_says_that_the_search_was_off(crashq):
     assert note not in crashq("run", "s.yaml", status=1).stdout
 
 
-@pytest.mark.parametrize("variable, options", [("1", ["--rerun-budget", 20]), ("0", []), ("", [])], ids=["a budget", "0", "empty"])
+@pytest.mark.parametrize("variable, options", [("1", ["--rerun-budget", 20]), ("0", []), ("false", [])], ids=["a budget", "0", "false"])
 def test_the_search_stays_on(crashq, monkeypatch, variable, options):
     monkeypatch.setenv("CRASHQ_NO_RERUNS", variable)
     crashq("run", crashq.write("s.yaml", LOSES), *options, status=1)
