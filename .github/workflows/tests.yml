@@ -39,9 +39,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint-release, mutants, browser, install, long, full-size, web, san, threads, programs, brokers, plans,
+        stage: [lint-release, mutants, browser, install, long, full-size, web, san, threads, programs, brokers,
                 theory, horizon, durability, table-shortcuts, packages, aarch64, musl, compilers, conda, debian-13, fuzz, analyser,
-                fingerprints, more-brokers, more-programs]
+                fingerprints, plans, more-brokers, more-programs]
     container:
       image: debian:12
       options: --privileged --init

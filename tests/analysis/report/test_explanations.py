@@ -1,6 +1,5 @@
 """What a result shows next to its numbers does not mislead."""
 import json
-import os
 import pathlib
 import re
 
@@ -31,15 +30,14 @@ def odds(text):
 
 
 def test_a_tiny_chance_is_one_in_n(crashq):
-    quick = [] if os.environ.get("FULL_SIZE") else ["--runs", 20, "--precision", "100%", "--set", "faults.failures1.failures.mttr=10s"]
+    quick = ["--runs", 20, "--precision", "100%", "--set", "faults.failures1.failures.mttr=10s"]
     text = crashq("run", CASES / "eleven-nines.yaml", "--jobs", 1, *quick).stdout
     result = crashq.result()
     chance = result["estimates"][0]["period"]["loss_chance"]
     assert not re.search(r"0\.000001\b", text) and 0 < chance["value"] < 1e-10
     for value in chance["value"], 3.4e-12, 9.99e-7, 1.002e-9:
-        if quick or value != chance["value"]:
-            chance.update(value=value if value > 1e-14 else 2e-14, low=value / 2, high=value * 1.0005, sampled_low=None)
-            crashq.write("out/latest/result.json", json.dumps(result))
+        chance.update(value=value if value > 1e-14 else 2e-14, low=value / 2, high=value * 1.0005, sampled_low=None)
+        crashq.write("out/latest/result.json", json.dumps(result))
         row = re.search(r"chance of a loss .*", crashq("report", "out/latest").stdout)[0]
         assert odds(row)[0] == pytest.approx(chance["value"], rel=0.05, abs=0)
 

@@ -37,7 +37,7 @@ def test_a_none_says_what_the_simulation_saw(crashq):
 
 @pytest.mark.full_size
 def test_a_simulation_can_contradict_too_few_messages(crashq):
-    text, designs = table(crashq, "active", check={"faults": 1, "messages": 2})
+    text, designs = table(crashq, "active", check={"faults": 1, "messages": 2}, producers={"web": {"queue": "orders", "rate": "25/s"}})
     assert designs["active"]["reordered"]["outcome"] == "none" and "contradicts the table" in text
 
 

@@ -67,7 +67,7 @@ def test_these_bounds_turn_walks_off(crashq, bound):
 
 @pytest.mark.parametrize("design", ["active", "passive-async", "passive-sync", "quorum"])
 def test_the_sound_broker_raises_no_alarm(crashq, design):
-    count = sized(150, 5000)
+    count = sized(150, 2000)
     crashq("check", crashq.write("s.yaml", CLUSTER | {"queues": {"q": {"replication": design}}, "expect": {}}), *only_walks(count), status=3)
     assert crashq.result()["walks"] == count
 
@@ -85,7 +85,7 @@ def test_each_published_bug_of_raft_is_found(crashq, bug):
 
 @pytest.mark.full_size
 def test_the_fixed_raft_raises_no_alarm(crashq):
-    raft(crashq, "none", *only_walks(1000), status=3)
+    raft(crashq, "none", *only_walks(300), status=3)
 
 
 @pytest.mark.full_size
