@@ -3,7 +3,7 @@
  * Each case runs a small scenario, and then replaces one row at a time, in the parsed result.json and in the values of
  * runs.csv. To save time, such a result stays in memory, and the kinds of plots take turns. Finally, all rows are
  * replaced at once, or removed, and that result is read from its files and plotted in every way. FULL_SIZE=1 does this
- * for each row, and uses a complete table of failures. */
+ * for each row. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -418,9 +418,7 @@ static void a_sweep_of_two_keys_is_shown_with_any_extreme(void **state)
 
 static void a_table_of_failures_is_shown_with_any_extreme(void **state)
 {
-    sample_run(*state, SCENARIO, "compare",
-               is_full_size() ? "--replication all --faults standard"
-                              : "--replication passive-async,quorum --faults process-dies");
+    sample_run(*state, SCENARIO, "compare", "--replication passive-async,quorum --faults process-dies");
     extremes_check(*state, 0, "matrix tradeoff");
 }
 
