@@ -1,7 +1,7 @@
-# The loss, availability and latency of each variant under each failure: a table whose cells are darker for worse results, also in a grey print.
+# The longest wait of each variant under each failure: a table whose cells are darker for worse results, also in a grey print.
 #   lead[], remark[]   the two texts of each cell, row by row, with the heads and the names of the rows
 #   parts              how many numbers a lead can have, with " / " between them
-#   shades             a letter for each cell: a digit of enum matrix_shade, or p for plain, h for a head, u for the names of the numbers
+#   shades             a letter for each cell: a digit of enum matrix_shade, or p for plain, h for a head, u for a prediction
 #   shade_name[]       the key, from the digit 0 on; an empty name is left out
 #   across             the number of columns
 
@@ -34,7 +34,7 @@ listed(text, space) = wide(text) <= space || strstrt(text, ", ") == 0 ? item(tex
     item(text[1:strstrt(text, ", ") - 1], space)."\n".listed(text[strstrt(text, ", ") + 2:*], space)
 lead_height(i) = 1.25 * em + (has_parts(i) ? 0 : extra(lead[i], room(i)))
 text_height(i) = lead_height(i) + (remark[i] eq "" ? 0 : small * (1.25 * em + leading * breaks(listed(remark[i], room(i) / small))))
-padding(i) = shades[i:i] eq "h" && i > across ? 1.1 * em : shade(i) > 0 ? 0.7 * em : 0.3 * em
+padding(i) = shade(i) > 0 ? 0.7 * em : 0.3 * em
 array tops[rows + 1]; array cell_height[rows]
 tops[1] = 0
 do for [r = 1:rows] {

@@ -17,7 +17,9 @@ const struct figure_kind figure_kinds[] = {
     {"seeds", "distribution of measures over the seeds", figure_seeds, false},
     {"sweep", "measures over the parameters that 'vary' lists", figure_sweep, false},
     {"map", "one measure over two varied keys, as a grid of shaded cells", figure_map, false},
-    {"matrix", "loss, availability and latency under each failure, for 'compare --faults'", figure_matrix, false},
+    {"waits", "the wait of each job in one failure, and the longest waits in all, for 'compare --faults'", figure_waits,
+     false},
+    {"matrix", "the table of 'compare --faults', with shaded cells", figure_matrix, false},
     {"detector", "detection time against false suspicions, while a timeout varies", figure_detector, false},
     {"failover", "the outages after each fault, and the phases of each failover", figure_failover, true},
     {"availability", "faults and outages over time, with the causes that were proved", figure_availability, true},
@@ -49,7 +51,7 @@ const struct figure_kind *figure_kind_fitting(const struct results *results)
     if (result_kind(results->trees->pdata[0]) == RESULT_HORIZON)
         return figure_kind_find("nines");
     if (field(results->trees->pdata[0], "matrix") != NULL)
-        return figure_kind_find("matrix");
+        return figure_kind_find("waits");
     if (results->varied != NULL)
         return figure_kind_find("sweep");
     if (results->trees->len == 1 && results->variants->len > 0 &&

@@ -71,6 +71,7 @@ int figure_sweep(struct drawing *drawing, const struct results *results);
 int figure_sweep_differences(struct drawing *drawing, const struct results *results);
 int figure_map(struct drawing *drawing, const struct results *results);
 int figure_matrix(struct drawing *drawing, const struct results *results);
+int figure_waits(struct drawing *drawing, const struct results *results);
 int figure_detector(struct drawing *drawing, const struct results *results);
 int figure_live(struct drawing *drawing, const struct results *results);
 int figure_latency(struct drawing *drawing, const struct results *results);

@@ -127,17 +127,9 @@ char *figure_script_whole(const struct drawing *drawing, const struct figure_kin
 bool figure_file_is_of_result(const char *path)
 {
     g_autofree char *directory = g_path_get_dirname(path), *name = g_path_get_basename(path);
-    static const char *const files[] = {"timeline.csv",
-                                        "faults.csv",
-                                        "runs.csv",
-                                        "result.json",
-                                        "scenario.yaml",
-                                        "repro.yaml",
-                                        "measured.json",
-                                        HISTOGRAMS_FILE,
-                                        TYPICAL_TIMELINE_FILE,
-                                        TYPICAL_FAULTS_FILE,
-                                        NULL};
+    static const char *const files[] = {"timeline.csv",        "faults.csv",        "runs.csv",      "result.json",
+                                        "scenario.yaml",       "repro.yaml",        "measured.json", HISTOGRAMS_FILE,
+                                        TYPICAL_TIMELINE_FILE, TYPICAL_FAULTS_FILE, WAITS_FILE,      NULL};
     return g_strv_contains(files, name) && directory_has(directory, "result.json");
 }
 

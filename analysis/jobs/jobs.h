@@ -4,6 +4,7 @@
 #ifndef CRASHQ_JOBS_H
 #define CRASHQ_JOBS_H
 
+#include "models/base/units.h"
 #include "models/contract/broker_io.h"
 
 enum job_state {
@@ -42,6 +43,15 @@ struct job_summary {
     int64_t ended_ns;                          /* `done_ns`; the end of the run if it is open; else its last event */
     int64_t spent_ns[JOB_STATES];              /* along the slowest branch; the sum is ended_ns - due_ns */
 };
+
+/* Its life without its own work and its planned delay, or the wait for its confirm if that was longer. */
+static inline int64_t job_wait_ns(const struct job_summary *job)
+{
+    int64_t own_ns = job->spent_ns[JOB_WORKING] + job->spent_ns[JOB_CALLING] + job->spent_ns[JOB_DELAYED];
+    int64_t wait_ns = job->ended_ns - job->due_ns - own_ns;
+    int64_t confirm_ns = job->confirmed_ns != NS_NEVER ? job->confirmed_ns - job->due_ns : 0;
+    return wait_ns > confirm_ns ? wait_ns : confirm_ns;
+}
 
 typedef void job_visitor(void *context, const struct job_summary *job);
 

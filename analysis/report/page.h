@@ -56,11 +56,9 @@ struct page_table {
     GString *diagram, *narrow_diagram;
     GArray *scorecards; /* struct scorecard_column: the values behind the cells. NULL: it is no scorecard */
     guint64 minor_rows; /* of a scorecard, a bit for each row that the terminal may fold; the head is row 0 */
-    /* A matrix: for each cell, the struct report that it opens in HTML, or NULL. Row 1 names the numbers of a cell,
-     * which MATRIX_JOINT separates. */
+    /* A matrix, which has a column for each variant: for each cell, the struct report that it opens in HTML, or NULL */
     GPtrArray *details;
-    GPtrArray *links;  /* for each cell, the heading (a block) to which HTML links it, or NULL; can be NULL itself */
-    guint second_head; /* of a matrix: the row that heads its lower part; 0: none */
+    GPtrArray *links; /* for each cell, the heading (a block) to which HTML links it, or NULL; can be NULL itself */
 };
 
 enum statement_role {

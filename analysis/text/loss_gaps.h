@@ -21,7 +21,7 @@ enum loss_gap {
     GAP_RETENTION,
     GAP_DELIVERY_LIMIT,
     GAP_DEAD_LETTER,
-    GAP_UNKNOWN, /* it has no texts */
+    GAP_UNKNOWN, /* it has only a key and a risk */
     LOSS_GAPS,
 };
 
@@ -29,7 +29,10 @@ struct loss_gap_row {
     const char *key;    /* `reasons.loss` in result.json */
     const char *words;  /* they can follow "because" */
     const char *remedy; /* a setting of the scenario; NULL: none is sure */
+    const char *risk;   /* it can follow "can lose messages" */
 };
 extern const struct loss_gap_row loss_gaps[LOSS_GAPS];
+/* The gap with this key; LOSS_GAPS: there is none. */
+enum loss_gap loss_gap_named(const char *key);
 
 #endif

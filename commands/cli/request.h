@@ -32,6 +32,7 @@ struct seed_options {
 
 struct output_options {
     const char *out;
+    const char *measure; /* of `compare` */
     bool force, resume, json, quiet, verbose;
 };
 

@@ -21,6 +21,11 @@ struct wait {
     int64_t min_ns, max_ns;
 };
 
+/* An election needs a round trip, and a timer that fires earlier only starts the next one. Raft assumes that the
+ * timeout is far longer (Ongaro 2014, 3.9). Here the wait doubles after each failed election, as in PBFT, until it
+ * outlasts the round trip of any link that can open (models/node/peers.c). */
+#define ELECTION_DOUBLINGS_MAX 3
+
 enum damage_stage {
     DAMAGE_NONE,
     DAMAGE_REPAIRS, /* a log of this node was damaged, and this boot has not reported the repair of the queue */

@@ -67,6 +67,7 @@ static void quorum_init(struct node *node, uint16_t queue, const struct broker_c
     raft.pre_vote = !settings->hasty;
     raft.votes_by_log = settings->votes_by_log;
     raft.patient = quorum->patient = settings->patient != 0;
+    quorum->backs_off = settings->backs_off;
     quorum->raft = raft_init(&node->pool.arena, &raft);
     CHECK(quorum->raft != 0);
 }
@@ -195,6 +196,8 @@ static void timer_review(struct node *node, uint16_t queue, const struct raft_vi
         quorum->suspects |= quorum->suspicion.min_ns > quorum->election.min_ns;
     if (anew && quorum->suspicion.min_ns < quorum->election.min_ns) /* a voter gives its candidate a whole timeout */
         quorum->suspects = 0;
+    if (!wants || view->role == RAFT_LEADER)
+        quorum->stood = quorum->doublings = 0;
     node->election_anew |= anew;
     work_change(node, WORK_SEEK, queue, wants && !quorum->suspects);
     work_change(node, WORK_SUSPECT, queue, wants && quorum->suspects);
@@ -388,12 +391,19 @@ static void quorum_synced(struct node *node, uint16_t queue)
 static struct wait quorum_wait(const struct node *node, uint16_t queue)
 {
     const struct quorum *quorum = quorum_at(node, queue);
-    return quorum->suspects ? quorum->suspicion : quorum->election;
+    if (quorum->suspects)
+        return quorum->suspicion;
+    return (struct wait){quorum->election.min_ns << quorum->doublings, quorum->election.max_ns << quorum->doublings};
 }
 
 static void quorum_timeout(struct node *node, uint16_t queue)
 {
     struct quorum *quorum = quorum_at(node, queue);
+    bool reaches_majority =
+        2 * bits_count((node->open | node_bit(node->node)) & quorum->replicas) > bits_count(quorum->replicas);
+    if (quorum->backs_off && reaches_majority && quorum->stood && quorum->doublings < ELECTION_DOUBLINGS_MAX)
+        quorum->doublings++;
+    quorum->stood = quorum->backs_off;
     quorum->suspects = 0;
     raft_timeout(quorum_raft(node, quorum), &node->pool.arena);
     leadership_at(node, queue)->accepts = 0; /* it may have stepped down */

@@ -102,7 +102,10 @@ struct quorum {
     uint8_t silent;            /* 1 + its leader, if a suspicion began while it followed this one */
     uint8_t forgetful : 1;     /* it commits entries before their fsync, so a new leader can lack them */
     uint8_t patient : 7;       /* see struct queue_config */
-    uint8_t reserved[4];
+    uint8_t backs_off;         /* see struct queue_config */
+    uint8_t doublings;         /* ... its elections that timed out although it reached a majority */
+    uint8_t stood;             /* ... its timer has expired since it last had a leader */
+    uint8_t reserved;
     struct damage damage;
     struct outgoing_copy outgoing[]; /* by node. The sender pages follow */
 };

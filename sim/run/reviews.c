@@ -12,6 +12,7 @@
 #include "sim/world/shape/shape_risks.h"
 
 #define REVIEWS_PER_RECOVERY 4
+#define SLOW_LINK_MAX_NS (250 * NS_PER_MS) /* a connection then opens well within its attempt (models/node/peers.c) */
 
 static int64_t review_interval_ns(const struct simulator *sim)
 {
@@ -316,6 +317,49 @@ static bool group_is_overruled(const struct simulator *sim, node_set group)
     return active != NODES_MAX && (group >> active & 1) == 0 && (controllers_reached(sim, active) & group) != 0;
 }
 
+/* The latency up to which a slow link still works. No detector may take its round trip for a failure. */
+static int64_t slow_link_limit_ns(const struct scenario *scenario)
+{
+    int64_t limit_ns = SLOW_LINK_MAX_NS;
+    for (uint32_t i = 0; i < scenario_detector_count(scenario); i++) {
+        const struct detector_config *detector = scenario_detector(scenario, i);
+        if (detector_watches(detector) && detector_tolerance_ns(detector) / 4 < limit_ns)
+            limit_ns = detector_tolerance_ns(detector) / 4;
+    }
+    return limit_ns;
+}
+
+static bool nodes_reach_slowly(const struct simulator *sim, uint32_t one, uint32_t other, int64_t limit_ns)
+{
+    uint32_t connection = shape_connection_between(sim->shape, one, other, 0);
+    for (unsigned end = 0; end < 2 && connection != SHAPE_NO_CONNECTION; end++) {
+        const struct lane *lane = lane_of(sim, connection, end);
+        if (lane->cuts > 0 || (lane_is_slowed(lane) && network_steady_latency_ns(sim, lane) > limit_ns))
+            return false;
+    }
+    return true;
+}
+
+/* Slow links excuse a late answer, but no election that never ends. So this reports all working nodes as a further
+ * group, if nothing but a steady delay is between them. */
+static void review_slow_group(struct simulator *sim, node_set largest)
+{
+    int64_t limit_ns = slow_link_limit_ns(sim->scenario);
+    node_set group = 0;
+    for (uint32_t node = 0; node < sim->shape->node_count; node++)
+        group |= (node_set)actor_works(sim, node) << node;
+    if (group == largest || nodes_are_touched(sim, group))
+        return;
+    for (node_set left = group; left != 0; left &= left - 1)
+        for (node_set others = left & (left - 1); others != 0; others &= others - 1)
+            if (!nodes_reach_slowly(sim, nodes_first(left), nodes_first(others), limit_ns))
+                return;
+    struct observation seen = wire_observation(WIRE_GROUP, 0);
+    wire_nodes_encode(&seen, group);
+    seen.flags = REVIEW_BUSY;
+    simulator_judge(sim, &seen);
+}
+
 /* Reports each group of working nodes that can all reach each other, and returns the largest. */
 static node_set review_groups(struct simulator *sim)
 {
@@ -338,6 +382,7 @@ static node_set review_groups(struct simulator *sim)
 static void review(struct simulator *sim, uint32_t flags)
 {
     node_set nodes = review_groups(sim);
+    review_slow_group(sim, nodes);
     flags |= clients_hit(sim, nodes);
     node_set excused = nodes_below(sim->shape->node_count) & ~nodes;
     if (sim->disturbed || excused != sim->excused) /* a slow step can end long after its fault */

@@ -268,6 +268,8 @@ void network_transmit(struct simulator *sim, const struct due *token, uint64_t i
 /* Schedules `token` for this time, or behind the earlier frames of its lane. */
 void network_schedule_arrival(struct simulator *sim, const struct due *token, int64_t due_ns);
 /* The present packet loss and median latency on the way to this end. */
+/* The longest latency of this direction with its faults. NS_NEVER: they lose packets, or add a random time. */
+int64_t network_steady_latency_ns(const struct simulator *sim, const struct lane *lane);
 uint32_t network_loss_ppm(const struct simulator *sim, uint32_t connection, unsigned end);
 int64_t network_median_ns(const struct simulator *sim, uint32_t connection, unsigned end);
 

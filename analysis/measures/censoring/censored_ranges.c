@@ -7,6 +7,7 @@
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/messages/drain_time.h"
 #include "analysis/measures/messages/groups.h"
+#include "analysis/measures/outages/longest_wait.h"
 #include "analysis/measures/workers/failing_work.h"
 #include "analysis/measures/workers/job_measures.h"
 #include "analysis/measures/workers/unserved_jobs.h"
@@ -535,6 +536,8 @@ range_getter *censoring_range_getter(const char *pattern)
                 {"latency.confirm_*", latency_by_fault_range},
                 {"latency.*.max", slowest_range},
                 {"latency.*", latency_range},
+                {"outage.longest_stop", longest_stop_range},
+                {"outage.longest_wait", longest_wait_range},
                 {"jobs.on_time", on_time_range},
                 {"jobs.time_to_success.*", time_to_success_range},
                 {"producers.*.jobs.on_time", group_on_time_range},

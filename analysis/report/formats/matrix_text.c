@@ -1,11 +1,11 @@
-/* See matrix_text.h. A verdict wraps below the numbers of its cell. If the variants do not fit the screen even with
- * narrow bars, the rest follow in a further table. */
+/* See matrix_text.h. The table has the names of its rows, then the variants, and then perhaps a column of prose, which
+ * wraps. If the variants do not fit the screen, the rest follow in a further table. */
 #include "analysis/report/formats/matrix_text.h"
 
 #include "analysis/result/comparison/matrix.h"
 #include "sim/scenario/yaml/text_file.h"
 
-enum { DEFAULT_COLUMNS = 120, NAME_WIDTH_MAX = 32 };
+enum { DEFAULT_COLUMNS = 100, GAP = 2, PROSE_WIDTH_MIN = 24, HEAD_LINES = 3 };
 
 gsize text_width(const char *text)
 {
@@ -18,195 +18,195 @@ gsize text_width(const char *text)
     return width;
 }
 
-struct group { /* the columns of one variant */
-    gsize numbers[MATRIX_SHOWN], width;
-};
-
 struct layout {
     const struct page_table *table;
     struct matrix_screen screen;
-    guint count;          /* of the table's columns */
-    struct group *groups; /* by column. The first one has the names of the rows */
-    const char *bar;
-    guint first, end; /* the columns of the part that is being written */
+    guint count, names, variants_end; /* the columns, those with names, and the one after the last variant */
+    GPtrArray *lines;                 /* GStrv: the text of each column in a line, for the head and then for each row */
+    gsize *ends;                      /* by column: where it ends on the screen */
+    guint first, end;                 /* the variants of the part that is being written */
 };
 
-/* The first line of a cell, and then the rest if there is any. */
-static GStrv cell_lines(const struct layout *layout, guint row, guint column)
+/* The first line of a cell, and then the rest, which can be "". */
+static GStrv cell_parts(const struct layout *layout, guint row, guint column)
 {
     g_autofree char *shown = text_escaped(layout->table->cells->pdata[row * layout->count + column], "\n");
-    GStrv lines = g_new0(char *, 3);
+    GStrv parts = g_new0(char *, 3);
     gsize length = strcspn(shown, "\n");
-    lines[0] = g_strndup(shown, length);
-    if (shown[length] != '\0')
-        lines[1] = g_strstrip(g_strdelimit(g_strdup(shown + length), "\n", ' '));
-    return lines;
+    parts[0] = g_strndup(shown, length);
+    parts[1] = g_strstrip(g_strdelimit(g_strdup(shown + length), "\n", ' '));
+    return parts;
 }
 
-static bool is_head(const struct layout *layout, guint row)
+static bool is_variant(const struct layout *layout, guint column)
 {
-    return row == 0 || row == layout->table->second_head;
+    return column >= layout->names && column < layout->variants_end;
 }
 
-/* NULL: the line is a single text. */
-static GStrv numbers_of(const struct layout *layout, guint row, const char *line)
+static bool is_failure(const char *verdict)
 {
-    g_auto(GStrv) numbers = g_strsplit(line, MATRIX_JOINT, -1);
-    return !is_head(layout, row) && g_strv_length(numbers) == MATRIX_SHOWN ? g_steal_pointer(&numbers) : NULL;
+    return g_str_has_prefix(verdict, outcome_rows[OUTCOME_FAILED].shown);
 }
 
-static struct group group_of(const struct layout *layout, guint column)
+/* ---- the texts ---- */
+
+/* A variant's name breaks after its last hyphen, because its cells are much narrower. */
+static void head_fill(const struct layout *layout, guint column)
 {
-    struct group group = {0};
-    gsize head_width = 0;
-    for (guint row = 0; row < page_table_rows(layout->table); row++) {
-        g_auto(GStrv) lines = cell_lines(layout, row, column), numbers = numbers_of(layout, row, lines[0]);
-        if (is_head(layout, row) || (column == 0 && text_width(lines[0]) <= NAME_WIDTH_MAX))
-            head_width = MAX(head_width, text_width(lines[0]));
-        for (size_t i = 0; column > 0 && numbers != NULL && i < MATRIX_SHOWN; i++)
-            group.numbers[i] = MAX(group.numbers[i], text_width(numbers[i]));
+    g_auto(GStrv) parts = cell_parts(layout, 0, column);
+    GStrv *lines = (GStrv *)layout->lines->pdata;
+    const char *hyphen = is_variant(layout, column) ? strrchr(parts[0], '-') : NULL;
+    bool has_two_lines = !is_variant(layout, column) && *parts[1] != '\0';
+    gsize upper = has_two_lines ? strlen(parts[0]) : hyphen != NULL ? (gsize)(hyphen + 1 - parts[0]) : 0;
+    lines[0][column] = g_strndup(parts[0], upper);
+    lines[1][column] = g_strdup(has_two_lines ? parts[1] : parts[0] + upper);
+    lines[2][column] = g_strdup(has_two_lines ? "" : parts[1]);
+}
+
+/* A verdict follows the number of its cell, without the reason of a failure. */
+static char *cell_text(const struct layout *layout, guint row, guint column)
+{
+    g_auto(GStrv) parts = cell_parts(layout, row, column);
+    if (!is_variant(layout, column) || *parts[1] == '\0')
+        return g_strdup(parts[0]);
+    return g_strconcat(parts[0], " ", is_failure(parts[1]) ? outcome_rows[OUTCOME_FAILED].shown : parts[1], NULL);
+}
+
+static void lines_fill(const struct layout *layout)
+{
+    guint rows = page_table_rows(layout->table);
+    for (guint line = 0; line < HEAD_LINES + rows - 1; line++)
+        g_ptr_array_add(layout->lines, g_new0(char *, layout->count + 1));
+    for (guint column = 0; column < layout->count; column++) {
+        head_fill(layout, column);
+        for (guint row = 1; row < rows; row++)
+            ((GStrv)layout->lines->pdata[HEAD_LINES + row - 1])[column] = cell_text(layout, row, column);
     }
-    for (size_t i = 0; column > 0 && i < MATRIX_SHOWN; i++)
-        group.width += group.numbers[i] + (i > 0);
-    if (head_width > group.width) {
-        group.numbers[0] += head_width - group.width;
-        group.width = head_width;
-    }
-    return group;
 }
 
-/* ---- a cell ---- */
-
-static void wrapped_add(GPtrArray *lines, const char *text, gsize width)
+static const char *text_at(const struct layout *layout, guint line, guint column)
 {
-    g_auto(GStrv) words = g_regex_split_simple("(?<![<>]) (?![<>])", text, 0, 0); /* "43s > 15s" stays whole */
-    g_autoptr(GString) line = g_string_new(NULL);
-    for (char **word = words; *word != NULL; word++) {
-        if (line->len > 0 && text_width(line->str) + 1 + text_width(*word) > width) {
-            g_ptr_array_add(lines, g_strdup(line->str));
-            g_string_truncate(line, 0);
+    return ((GStrv)layout->lines->pdata[line])[column];
+}
+
+/* ---- the widths ---- */
+
+/* The last column of names shares its room with the first variant, so one long name does not widen the table. */
+static void ends_find(struct layout *layout)
+{
+    gsize start = 0;
+    for (guint column = 0; column + 1 < layout->names; column++) {
+        gsize width = 0;
+        for (guint line = 0; line < layout->lines->len; line++)
+            width = MAX(width, text_width(text_at(layout, line, column)));
+        start = layout->ends[column] = start + width + GAP;
+    }
+    for (layout->end = layout->first; layout->end < layout->variants_end; layout->end++) {
+        gsize width = 0;
+        for (guint line = 0; line < layout->lines->len; line++) {
+            gsize name = layout->end == layout->first ? text_width(text_at(layout, line, layout->names - 1)) : 0;
+            width = MAX(width, name + GAP + text_width(text_at(layout, line, layout->end)));
         }
-        g_string_append_printf(line, "%s%s", line->len > 0 ? " " : "", *word);
+        if (layout->end > layout->first && start + width > layout->screen.columns)
+            return;
+        start = layout->ends[layout->end] = start + width;
     }
-    g_ptr_array_add(lines, g_strdup(line->str));
 }
 
-static int spare(const char *text, gsize width)
-{
-    return (int)(MAX(width, text_width(text)) - text_width(text));
-}
-
-/* The lines of a variant's cell. */
-static GPtrArray *cell_layout(const struct layout *layout, guint row, guint column)
-{
-    const struct group *group = &layout->groups[column];
-    GPtrArray *shown = g_ptr_array_new_with_free_func(g_free);
-    g_auto(GStrv) lines = cell_lines(layout, row, column), numbers = numbers_of(layout, row, lines[0]);
-    if (numbers != NULL) {
-        GString *line = g_string_new(NULL);
-        for (size_t i = 0; i < MATRIX_SHOWN; i++)
-            g_string_append_printf(line, "%*s%s", spare(numbers[i], group->numbers[i]) + (i > 0), "", numbers[i]);
-        g_ptr_array_add(shown, g_string_free(line, FALSE));
-    } else {
-        wrapped_add(shown, lines[0], group->width);
-    }
-    if (lines[1] != NULL)
-        wrapped_add(shown, lines[1], group->width);
-    return shown;
-}
+/* ---- the lines ---- */
 
 /* Its SGR code, or NULL. */
-static const char *cell_colour(const struct layout *layout, guint row, guint column)
+static const char *cell_colour(const struct layout *layout, guint line, guint column)
 {
     static const char *const colours[SHADES] = {
-        [SHADE_UNDER_99] = "33", [SHADE_UNDER_90] = "1;33", [SHADE_UNDER_50] = "1;35", [SHADE_LOSS] = "1;31",
-        [SHADE_UNSURE] = "2",    [SHADE_PASS] = "32",       [SHADE_FAIL] = "1;31"};
-    const GString *tones = layout->table->tones;
-    gsize cell = (gsize)row * layout->count + column;
-    if (!layout->screen.colours || cell >= tones->len || tones->str[cell] == TONE_NONE)
+        [SHADE_UNDER_10S] = "33", [SHADE_UNDER_1MIN] = "1;33", [SHADE_LONGER] = "1;35", [SHADE_HARM] = "1;31",
+        [SHADE_UNSURE] = "2",     [SHADE_PASS] = "32",         [SHADE_FAIL] = "1;31"};
+    if (!layout->screen.colours || line < HEAD_LINES)
         return NULL;
-    return colours[tones->str[cell] - TONE_SHADES];
+    const GString *tones = layout->table->tones;
+    gsize cell = (gsize)(line - HEAD_LINES + 1) * layout->count + column;
+    return cell < tones->len && tones->str[cell] != TONE_NONE ? colours[tones->str[cell] - TONE_SHADES] : NULL;
 }
 
-/* ---- the table ---- */
-
-static void line_write(GString *out, const struct layout *layout, guint row, const char *name, const GPtrArray *cells,
-                       guint line)
+static void line_end(GString *out)
 {
-    g_string_append_printf(out, "%s%*s", name, spare(name, layout->groups[0].width), "");
-    for (guint column = layout->first; column < layout->end; column++) {
-        const GPtrArray *lines = cells->pdata[column - layout->first];
-        const char *text = line < lines->len ? lines->pdata[line] : "", *colour = cell_colour(layout, row, column);
-        g_string_append(out, layout->bar);
-        if (colour != NULL && *text != '\0')
-            g_string_append_printf(out, "\033[%sm%s\033[0m", colour, text);
-        else
-            g_string_append(out, text);
-        g_string_append_printf(out, "%*s", spare(text, layout->groups[column].width), "");
-    }
-    while (out->str[out->len - 1] == ' ')
+    while (out->len > 0 && out->str[out->len - 1] == ' ')
         g_string_truncate(out, out->len - 1);
     g_string_append_c(out, '\n');
 }
 
-static void row_write(GString *out, const struct layout *layout, guint row)
+/* Continues a line that has `used` columns. If the screen leaves too little room there, the text goes below. */
+static void prose_write(GString *out, const struct layout *layout, const char *text, gsize used)
 {
-    g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
-    g_auto(GStrv) name = cell_lines(layout, row, 0);
-    guint height = 0;
+    gsize indent = used + GAP + PROSE_WIDTH_MIN <= layout->screen.columns ? used + GAP : 2 * GAP;
+    g_auto(GStrv) words = g_regex_split_simple("(?<!:) ", text, 0, 0); /* a key stays with its value */
+    for (char **word = words; *word != NULL && **word != '\0'; word++) {
+        bool begins = word == words;
+        if (begins ? indent < used : used + 1 + text_width(*word) > layout->screen.columns) {
+            line_end(out);
+            used = 0;
+        }
+        gsize start = used < indent ? indent : used + 1;
+        g_string_append_printf(out, "%*s%s", (int)(start - used), "", *word);
+        used = start + text_width(*word);
+    }
+}
+
+static void line_write(GString *out, const struct layout *layout, guint line)
+{
+    gsize used = 0, before = out->len;
+    for (guint column = 0; column < layout->names; column++) {
+        const char *text = text_at(layout, line, column);
+        gsize end = column + 1 < layout->names ? layout->ends[column] : used + text_width(text);
+        g_string_append_printf(out, "%s%*s", text, (int)(end - used - text_width(text)), "");
+        used = end;
+    }
     for (guint column = layout->first; column < layout->end; column++) {
-        GPtrArray *lines = cell_layout(layout, row, column);
-        height = MAX(height, lines->len);
-        g_ptr_array_add(cells, lines);
+        const char *text = text_at(layout, line, column), *colour = cell_colour(layout, line, column);
+        g_string_append_printf(out, "%*s", (int)(layout->ends[column] - used - text_width(text)), "");
+        if (colour != NULL)
+            g_string_append_printf(out, "\033[%sm%s\033[0m", colour, text);
+        else
+            g_string_append(out, text);
+        used = layout->ends[column];
     }
-    bool name_fits = text_width(name[0]) <= layout->groups[0].width;
-    if (row > 0 && is_head(layout, row))
-        g_string_append_c(out, '\n');
-    if (!name_fits)
-        g_string_append_printf(out, "%s\n", name[0]);
-    for (guint line = 0; line < height; line++)
-        line_write(out, layout, row, line == 0 && name_fits ? name[0] : "", cells, line);
-    if (layout->screen.verbose && name[1] != NULL)
+    bool prose_fits = used + GAP + PROSE_WIDTH_MIN <= layout->screen.columns;
+    if (layout->end == layout->variants_end && layout->end < layout->count && (line >= HEAD_LINES || prose_fits))
+        prose_write(out, layout, text_at(layout, line, layout->end), used);
+    if (strspn(out->str + before, " ") == out->len - before)
+        g_string_truncate(out, before);
+    else
+        line_end(out);
+}
+
+static void remarks_write(GString *out, const struct layout *layout, guint row)
+{
+    g_auto(GStrv) name = cell_parts(layout, row, layout->names - 1);
+    if (*name[1] != '\0')
         g_string_append_printf(out, "  %s\n", name[1]);
-}
-
-/* The column after the last one that fits. At least one does. */
-static guint part_end(const struct layout *layout)
-{
-    gsize width = layout->groups[0].width;
-    for (guint end = layout->first; end < layout->count; end++) {
-        width += strlen(layout->bar) + layout->groups[end].width;
-        if (end > layout->first && width > layout->screen.columns)
-            return end;
+    for (guint column = layout->first; column < layout->end; column++) {
+        g_auto(GStrv) cell = cell_parts(layout, row, column), head = cell_parts(layout, 0, column);
+        if (is_failure(cell[1]))
+            g_string_append_printf(out, "  %s: %s\n", head[0], cell[1]);
     }
-    return layout->count;
-}
-
-/* Chooses the widest column separator with which the table fits the screen. */
-static void bar_choose(struct layout *layout)
-{
-    static const char *const bars[] = {" | ", " |", "|"};
-    for (size_t i = 0; i < G_N_ELEMENTS(bars); i++) {
-        layout->bar = bars[i];
-        if (part_end(layout) == layout->count)
-            return;
-    }
-    layout->bar = bars[0];
 }
 
 void matrix_text_write(GString *out, const struct page_table *table, struct matrix_screen screen)
 {
-    g_autofree struct group *groups = g_new(struct group, table->aligns->len);
-    struct layout layout = {table, screen, (guint)table->aligns->len, groups, .first = 1};
+    g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func((GDestroyNotify)g_strfreev);
+    g_autofree gsize *ends = g_new0(gsize, table->aligns->len);
+    guint names = (guint)strspn(table->aligns->str, "k"), variants = (guint)strspn(table->aligns->str + names, "n");
+    struct layout layout = {table, screen, (guint)table->aligns->len, names, names + variants, lines, ends, names, 0};
     if (screen.columns == 0)
         layout.screen.columns = DEFAULT_COLUMNS;
-    for (guint column = 0; column < layout.count; column++)
-        groups[column] = group_of(&layout, column);
-    bar_choose(&layout);
-    for (; layout.first < layout.count; layout.first = layout.end) {
-        layout.end = part_end(&layout);
-        g_string_append(out, layout.first > 1 ? "\n" : "");
-        for (guint row = 0; row < page_table_rows(table); row++)
-            row_write(out, &layout, row);
+    lines_fill(&layout);
+    for (; layout.first < layout.variants_end; layout.first = layout.end) {
+        ends_find(&layout);
+        g_string_append(out, layout.first > names ? "\n" : "");
+        for (guint line = 0; line < lines->len; line++) {
+            line_write(out, &layout, line);
+            if (screen.verbose && line >= HEAD_LINES)
+                remarks_write(out, &layout, line - HEAD_LINES + 1);
+        }
     }
 }

@@ -141,6 +141,8 @@ static void measures_write(GString *out, const char *start, const struct fault_m
     for (enum matrix_measure id = 0; id < MATRIX_MEASURES; id++) {
         struct json_object *value = matrix_value(matrix, set, variant, id);
         struct interval estimate = matrix_estimate(matrix, set, variant, id);
+        if (id >= MATRIX_WAIT && !matrix_has_waits(matrix))
+            continue;
         double runs = value != NULL ? field_number(value, "estimate.count") : matrix_runs(matrix, set, variant);
         if (isnan(estimate.centre))
             continue;
@@ -156,8 +158,8 @@ static void prediction_write(GString *out, const char *start, const struct fault
                              guint variant)
 {
     struct json_object *prediction = field(matrix_cell(matrix, set, variant), "prediction");
-    for (size_t i = 0; i < MATRIX_SHOWN && prediction != NULL; i++) {
-        enum matrix_measure id = matrix_shown[i];
+    for (size_t i = 0; i < MATRIX_SCORES && prediction != NULL; i++) {
+        enum matrix_measure id = matrix_scores[i];
         struct interval estimate = field_interval(matrix_prediction(matrix, set, variant, id), "estimate");
         g_string_append_printf(out, "%ssimulated:%s,%s,", start, matrix_rows[id].key, matrix_unit_name(id));
         interval_write(out, field_number(prediction, "runs"), interval_possible(matrix_rows[id].unit, estimate));

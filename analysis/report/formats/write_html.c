@@ -50,16 +50,6 @@ static void breakable(GString *out, const char *text, bool numbers)
     }
 }
 
-/* The numbers of a matrix's cell get a box each, so that they line up. */
-static void numbers_write(GString *out, const char *line)
-{
-    g_auto(GStrv) numbers = g_strsplit(line, MATRIX_JOINT, -1);
-    g_string_append(out, "<span class=\"numbers\">");
-    for (char **number = numbers; *number != NULL; number++)
-        element(out, number > numbers ? " <span>" : "<span>", *number, "</span>");
-    g_string_append(out, "</span>");
-}
-
 /* `number` is that of the table. */
 static void row_write(const struct html *html, const struct page_table *table, guint number, guint row)
 {
@@ -71,8 +61,8 @@ static void row_write(const struct html *html, const struct page_table *table, g
         bool opens = table->details != NULL && cell < table->details->len && table->details->pdata[cell] != NULL;
         bool is_matrix = table->details != NULL;
         /* A screen reader would announce an empty head. */
-        bool heads = (row == 0 || row == table->second_head || (is_matrix && row == 1)) && lines[0] != NULL;
-        bool names_row = is_matrix && column == 0 && lines[0] != NULL && !heads;
+        bool heads = row == 0 && lines[0] != NULL;
+        bool names_row = is_matrix && table->aligns->str[column] == 'k' && lines[0] != NULL && !heads;
         const char *tag = heads || names_row ? "th" : "td";
         g_string_append_printf(out, "<%s%s%s class=\"%c", tag, heads ? " scope=\"col\"" : "",
                                names_row ? " scope=\"row\"" : "",
@@ -90,10 +80,7 @@ static void row_write(const struct html *html, const struct page_table *table, g
             g_string_append_printf(out, "<a href=\"#r%u-%u\">", html->report, section);
         for (guint i = 0; lines[i] != NULL; i++) {
             g_string_append(out, i > 0 ? " <small>" : "");
-            if (is_matrix && i == 0 && row > 0 && column > 0 && strstr(lines[0], MATRIX_JOINT) != NULL)
-                numbers_write(out, lines[0]);
-            else
-                breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n');
+            breakable(out, lines[i], row > 0 && table->aligns->str[column] == 'n' && (i == 0 || !is_matrix));
             g_string_append(out, i > 0 ? "</small>" : "");
         }
         g_string_append_printf(out, "%s%s</%s>", links ? "</a>" : "", opens ? "</button>" : "", tag);
@@ -110,7 +97,7 @@ static void table_write(struct html *html, const struct page_block *block, bool 
     guint rows = page_table_rows(table);
     if (rows < 2)
         return;
-    guint number = ++html->tables, head_rows = block_is_matrix(block) ? 2 : 1;
+    guint number = ++html->tables;
     const char *caption = folded ? "summary" : "p";
     g_string_append_printf(out, "<%s class=\"table%s\"><%s class=\"caption\" id=\"t%u\"><b>Table %u.</b> ",
                            folded ? "details" : "div", rows <= ROWS_ON_ONE_SHEET ? " short" : "", caption, number,
@@ -123,7 +110,7 @@ static void table_write(struct html *html, const struct page_block *block, bool 
     for (guint row = 0; row < rows; row++) {
         if (row > 0 || table_has_head(table))
             row_write(html, table, number, row);
-        g_string_append(out, row + 1 == head_rows ? "</thead><tbody>\n" : "");
+        g_string_append(out, row == 0 ? "</thead><tbody>\n" : "");
     }
     g_string_append(out, folded ? "</tbody></table></div>\n" : "</tbody></table></div></div>\n");
     if (table->omitted > 0)
@@ -243,13 +230,41 @@ static void colour_key_write(GString *out, const struct page_table *matrix)
     g_string_append(out, "</ul>");
 }
 
-/* A matrix follows the sentences of the conclusion, and its notes follow it. Returns false if there is none. */
-static bool matrix_write(struct html *html, const struct report *report)
+/* NULL: the report is not a study, or has no figures. */
+static const struct page_block *main_figure(const struct report *report)
 {
-    guint index = 0;
-    while (index + 1 < report->blocks->len && !block_is_matrix(report->blocks->pdata[index]))
-        index++;
-    if (index + 1 >= report->blocks->len)
+    for (guint i = 0; i < report->blocks->len; i++) {
+        const struct page_block *block = report->blocks->pdata[i];
+        if (block->kind == BLOCK_FIGURE && block->figure.main)
+            return block;
+    }
+    return NULL;
+}
+
+static void matrix_write(struct html *html, const struct page_block *matrix, const struct page_block *next)
+{
+    GString *out = html->out;
+    bool opens = false;
+    for (guint cell = 0; cell < matrix->table.details->len; cell++)
+        opens |= matrix->table.details->pdata[cell] != NULL;
+    g_string_append(out, "<div class=\"matrix\">");
+    table_write(html, matrix, false);
+    if (opens)
+        colour_key_write(out, &matrix->table);
+    g_string_append(out, "</div>\n");
+    if (opens)
+        g_string_append(out, "<p class=\"note on-screen\">Select a cell for its details.</p>\n");
+    if (next != NULL && next->kind == BLOCK_NOTE)
+        sentence(out, "<p class=\"note\">", next, "</p>\n");
+    for (guint cell = 0; cell < matrix->table.details->len; cell++)
+        if (matrix->table.details->pdata[cell] != NULL)
+            dialog_write(html, matrix->table.details->pdata[cell], html->tables, cell);
+}
+
+/* A table of failures has its conclusion, its plot, its matrices and then its notes. False: it is another report. */
+static bool matrices_write(struct html *html, const struct report *report)
+{
+    if (report->matrix == NULL)
         return false;
     GString *out = html->out;
     g_autoptr(GString) notes = g_string_new(NULL);
@@ -259,16 +274,14 @@ static bool matrix_write(struct html *html, const struct report *report)
         if (block->kind == BLOCK_ANSWER && !block->detail)
             sentence(block->label != NULL ? notes : out, "<li>", block, "</li>\n");
     }
-    g_string_append(out, "</ul></section>\n<div class=\"matrix\">");
-    const struct page_block *matrix = report->blocks->pdata[index];
-    table_write(html, matrix, false);
-    colour_key_write(out, &matrix->table);
-    sentence(out, "</div>\n<p class=\"note\">", report->blocks->pdata[index + 1],
-             " <span class=\"on-screen\">Select a cell for its details.</span></p>\n");
+    g_string_append(out, "</ul></section>\n");
+    if (main_figure(report) != NULL)
+        figure_write(html, main_figure(report));
+    for (guint i = 0; i < report->blocks->len; i++)
+        if (block_is_matrix(report->blocks->pdata[i]))
+            matrix_write(html, report->blocks->pdata[i],
+                         i + 1 < report->blocks->len ? report->blocks->pdata[i + 1] : NULL);
     g_string_append_printf(out, "<ul class=\"note\">\n%s</ul>\n", notes->str);
-    for (guint cell = 0; cell < matrix->table.details->len; cell++)
-        if (matrix->table.details->pdata[cell] != NULL)
-            dialog_write(html, matrix->table.details->pdata[cell], html->tables, cell);
     return true;
 }
 
@@ -331,17 +344,6 @@ static void statements_write(GString *out, const struct report *report, bool det
     for (char **statement = statements; *statement != NULL; statement++)
         element(out, "<li>", *statement, "</li>\n");
     g_string_append(out, details ? "</ul></details>" : "</ul>");
-}
-
-/* NULL: the report is not a study, or has no figures. */
-static const struct page_block *main_figure(const struct report *report)
-{
-    for (guint i = 0; i < report->blocks->len; i++) {
-        const struct page_block *block = report->blocks->pdata[i];
-        if (block->kind == BLOCK_FIGURE && block->figure.main)
-            return block;
-    }
-    return NULL;
 }
 
 static bool is_in_overview(const struct report *report, const struct page_block *block)
@@ -430,7 +432,7 @@ static void report_write(struct html *html, const struct report *report)
     g_autofree char *origin = g_strjoin(" · ", report->origin, report->stamp, NULL);
     element(out, "\n<p class=\"origin\">", origin, "</p>\n");
     reasons_write(out, report);
-    if (matrix_write(html, report)) {
+    if (matrices_write(html, report)) {
         statements_write(out, report, true);
     } else {
         grids_write(html, report);

@@ -274,10 +274,8 @@ static void float_write(GString *out, const struct page_table *table, guint firs
         row_write(out, table, 0);
         g_string_append(out, "\\midrule\n");
     }
-    for (guint row = first; row < end; row++) {
-        g_string_append(out, table->second_head > 0 && row - table->second_head < 2 ? "\\midrule\n" : "");
+    for (guint row = first; row < end; row++)
         row_write(out, table, row);
-    }
     g_string_append(out, "\\bottomrule\n\\end{tabular}\n");
     if (end == page_table_rows(table) && table->omitted > 0)
         g_string_append_printf(out, "\\par\\smallskip %" G_GUINT64_FORMAT " more rows are left out.\n",

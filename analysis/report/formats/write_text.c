@@ -280,7 +280,7 @@ static void table_write(GString *out, const struct page_block *block, bool verbo
             g_array_append_vals(list, (struct column[]){column_new(table, i)}, 1);
     const struct column *columns = (const struct column *)(void *)list->data;
     paragraph_begin(out);
-    if (*block->text != '\0')
+    if (*block->text != '\0' && !block_is_matrix(block)) /* its head says the same */
         line_write(out, block->text, 0, screen);
     if (table->scorecards != NULL && list->len > 2 && list->len <= COLUMNS_TOGETHER && room >= TOGETHER_WIDTH_MIN) {
         rows = columns_width(list) > room + list->len + 1 ? intervals_fold(list, rows) : rows;
@@ -439,14 +439,12 @@ static GString *provisional_text(struct report *report, struct screen screen)
     g_autofree char *warning =
         g_strdup_printf("PROVISIONAL after %s: it can miss a loss. Ctrl-C keeps it.", report->runs);
     line_write(text, warning, 0, screen);
-    for (guint i = 0; i < report->blocks->len; i++) {
-        struct page_block *block = report->blocks->pdata[i];
-        if (!block_is_matrix(block))
-            continue;
-        if (block->table.second_head > 0) /* room is short, so the costs wait */
-            g_ptr_array_set_size(block->table.cells, (gint)(block->table.second_head * block->table.aligns->len));
-        matrix_text_write(text, &block->table, (struct matrix_screen){screen.columns, screen.colours, false});
-    }
+    const struct page_block *cells = NULL; /* room is short, so the other tables wait */
+    for (guint i = 0; i < report->blocks->len; i++)
+        if (block_is_matrix(report->blocks->pdata[i]))
+            cells = report->blocks->pdata[i];
+    if (cells != NULL)
+        matrix_text_write(text, &cells->table, (struct matrix_screen){screen.columns, screen.colours, false});
     return text;
 }
 

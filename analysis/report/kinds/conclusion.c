@@ -307,7 +307,10 @@ static bool near_losses_add(struct report *report, const GPtrArray *entries)
 void entries_notes_add(const struct subject *subject, const GPtrArray *entries)
 {
     const char *lost = score_rows[SCORE_LOST].path;
+    bool shows_risks = field(subject->result, "matrix.has_waits") != NULL;
     bool warned = near_losses_add(subject->report, entries);
+    if (warned && shows_risks) /* its table has a row for them */
+        report_last(subject->report)->detail = true;
     guint idle = subject->report->blocks->len;
     idle_answer_add(subject);
     for (; idle < subject->report->blocks->len; idle++)

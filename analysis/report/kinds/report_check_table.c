@@ -1,4 +1,4 @@
-/* Builds the report of `crashq check --replication`: the fewest faults that harm a message in each design. */
+/* Builds the report of `crashq check --replication`: whether each design can harm a message, and with which fault. */
 #include <math.h>
 
 #include <json-c/json.h>
@@ -7,13 +7,13 @@
 
 static const struct table_row {
     const char *key, *title;
-    const char *verb; /* of the harm, in a sentence about a simulation */
+    const char *verb; /* of the harm, in the heading of a counterexample */
     enum grid_tone tone;
 } rows[] = {
-    {"lost", "lose a message", "loses", TONE_LOSS},
-    {"duplicated", "duplicate one", "duplicates", TONE_RISK},
+    {"lost", "can lose a message", "loses", TONE_LOSS},
+    {"duplicated", "can duplicate one", "duplicates", TONE_RISK},
     {"without-dedupe", "... without dedupe", "duplicates", TONE_RISK},
-    {"reordered", "reorder one", "reorders", TONE_RISK},
+    {"reordered", "can reorder one", "reorders", TONE_RISK},
 };
 
 /* A design without dedupe has one search for both rows of duplicates. */
@@ -37,64 +37,64 @@ static double faults_covered(struct json_object *cell)
     return field_number(field_item(cell, "covered", field_count(cell, "covered") - 1), "faults");
 }
 
-/* "1 kill", "2 to 3" or "none up to 2". A star refers to a sentence about a simulation. */
-static char *cell_words(struct json_object *cell)
+/* A search has only a few messages and clients, so a simulation can show a harm that it lacks. Both are proof. */
+static bool is_possible(struct json_object *cell)
 {
+    return field_is(cell, "outcome", "found") || field_count(cell, "simulated") > 0;
+}
+
+static const char *answer_words(struct json_object *cell)
+{
+    if (is_possible(cell))
+        return "yes";
     if (field_is(cell, "outcome", "none"))
-        return g_strdup_printf("none up to %.0f%s", faults_covered(cell),
-                               field_count(cell, "simulated") > 0 ? "*" : "");
-    if (!field_is(cell, "outcome", "found"))
-        return g_strdup(field_is(cell, "outcome", "bug") ? "another failure" : "not tested");
-    double count = field_number(cell, "fault_count") + field_number(cell, "early_timeouts");
+        return "no";
+    return field_is(cell, "outcome", "bug") ? "another failure" : "not tested";
+}
+
+/* The standard failure with the fewest faults. */
+static const char *simulated_failure(struct json_object *cell)
+{
+    struct json_object *fewest = field_item(cell, "simulated", 0), *harm;
+    for (guint i = 1; (harm = field_item(cell, "simulated", i)) != NULL; i++)
+        if (field_number(harm, "faults") < field_number(fewest, "faults"))
+            fewest = harm;
+    return field_is(fewest, "failure", "none") ? "no fault" : field_text(fewest, "failure");
+}
+
+/* "1 kill", "2 kills", "kill + disconnect" or "no fault". */
+static char *counterexample_faults(struct json_object *cell)
+{
+    double count = field_number(cell, "fault_count");
     GString *text = g_string_new(NULL);
-    if (field_is(cell, "by_walk", "true") && count > faults_covered(cell) + 1)
-        g_string_append_printf(text, "%.0f to ", faults_covered(cell) + 1);
-    g_string_append_printf(text, "%.0f", count);
-    if (count == 1 && field_count(cell, "faults") == 1)
-        g_string_append_printf(text, " %s", field_text(field_item(cell, "faults", 0), "kind"));
-    return g_string_free(text, FALSE);
+    for (guint i = 0; i < field_count(cell, "faults"); i++)
+        g_string_append_printf(text, "%s%s", i > 0 ? " + " : "", field_text(field_item(cell, "faults", i), "kind"));
+    if (field_count(cell, "faults") == 1) {
+        g_autofree char *number = g_strdup_printf("%.0f ", count);
+        g_string_append(g_string_prepend(text, number), plural_ending(count));
+    }
+    if (field_number(cell, "early_timeouts") > 0)
+        g_string_append(text, text->len > 0 ? " + timeout" : "a timeout");
+    return g_string_free(g_string_append(text, text->len > 0 ? "" : "no fault"), FALSE);
+}
+
+/* The faults of a yes, or how far the search has looked for a no. */
+static char *evidence_words(struct json_object *cell)
+{
+    if (field_is(cell, "outcome", "found"))
+        return counterexample_faults(cell);
+    if (is_possible(cell))
+        return g_strdup(simulated_failure(cell));
+    if (!field_is(cell, "outcome", "none"))
+        return g_strdup("");
+    return g_strdup_printf("up to %.0f fault%s", faults_covered(cell), plural_ending(faults_covered(cell)));
 }
 
 static enum grid_tone cell_tone_of(struct json_object *cell, const struct table_row *row)
 {
-    if (field(cell, "counterexample") != NULL)
+    if (is_possible(cell) || field(cell, "counterexample") != NULL)
         return row->tone;
-    return field_is(cell, "outcome", "none") && field_count(cell, "simulated") == 0 ? TONE_GOOD : TONE_UNCOUNTED;
-}
-
-/* ---- the simulations ---- */
-
-enum relation { CONTRADICTS, HAS_MORE_FAULTS, IS_BEYOND_CHECKER, RELATIONS };
-
-static enum relation harm_relation(struct json_object *cell, struct json_object *harm)
-{
-    if (field_is(harm, "beyond_checker", "true"))
-        return IS_BEYOND_CHECKER;
-    return field_number(harm, "faults") > faults_covered(cell) ? HAS_MORE_FAULTS : CONTRADICTS;
-}
-
-/* One sentence, about the failures that put the cell most in doubt. */
-static void simulated_harms_add(struct report *report, struct json_object *design, const struct table_row *row)
-{
-    static const char *const reasons[RELATIONS] = {
-        [CONTRADICTS] = "That contradicts the table: it needs more messages or clients, or another order of events.",
-        [HAS_MORE_FAULTS] = "That takes more faults than the search covered.",
-        [IS_BEYOND_CHECKER] = "The search has no such fault.",
-    };
-    struct json_object *cell = field(design, row->key), *harm;
-    for (enum relation relation = 0; relation < RELATIONS; relation++) {
-        g_autoptr(GPtrArray) failures = g_ptr_array_new();
-        for (guint i = 0; (harm = field_item(cell, "simulated", i)) != NULL; i++)
-            if (harm_relation(cell, harm) == relation)
-                g_ptr_array_add(failures, field_is(harm, "failure", "none") ? "a run without faults"
-                                                                            : (char *)field_text(harm, "failure"));
-        g_autofree char *list = list_words(failures);
-        if (failures->len == 0)
-            continue;
-        report_labelled(report, BLOCK_ANSWER, "simulated", "* %s %s messages in %s. %s", field_text(design, "name"),
-                        row->verb, list, reasons[relation]);
-        return;
-    }
+    return field_is(cell, "outcome", "none") ? TONE_GOOD : TONE_UNCOUNTED;
 }
 
 /* ---- the counterexamples ---- */
@@ -124,14 +124,18 @@ static const struct page_block *counterexample_section_add(const struct subject 
 
 static void losses_say(struct report *report, struct json_object *result)
 {
-    g_autoptr(GPtrArray) designs = g_ptr_array_new();
+    g_autoptr(GPtrArray) losing = g_ptr_array_new(), keeping = g_ptr_array_new();
     struct json_object *design;
     for (guint i = 0; (design = field_item(result, "designs", i)) != NULL; i++)
-        if (field_is(design, "lost.outcome", "found"))
-            g_ptr_array_add(designs, (char *)field_text(design, "name"));
-    g_autofree char *list = list_words(designs);
-    if (designs->len > 0)
-        report_harm(report, SEVERITY_LOST, "A message can be lost with %s.", list);
+        if (is_possible(field(design, "lost")))
+            g_ptr_array_add(losing, (char *)field_text(design, "name"));
+        else if (field_is(design, "lost.outcome", "none"))
+            g_ptr_array_add(keeping, (char *)field_text(design, "name"));
+    g_autofree char *losers = list_words(losing), *keepers = list_words(keeping);
+    if (losing->len > 0)
+        report_harm(report, SEVERITY_LOST, "A message can be lost with %s.", losers);
+    if (keeping->len > 0)
+        report_add(report, BLOCK_ANSWER, "No message was lost with %s, within the bounds below.", keepers);
 }
 
 static void row_add(const struct subject *subject, struct page_table *table, const struct table_row *row)
@@ -139,11 +143,31 @@ static void row_add(const struct subject *subject, struct page_table *table, con
     struct json_object *design;
     cell_add(table, row->title);
     for (guint i = 0; (design = field_item(subject->result, "designs", i)) != NULL; i++) {
-        struct json_object *cell = cell_of(design, row);
-        cell_take(table, cell_words(cell));
-        cell_tone(table, cell_tone_of(cell, row));
+        cell_add(table, answer_words(cell_of(design, row)));
+        cell_tone(table, cell_tone_of(cell_of(design, row), row));
         cell_link_to(table, counterexample_section_add(subject, design, row));
-        simulated_harms_add(subject->report, design, row);
+    }
+    cell_add(table, "  with");
+    for (guint i = 0; (design = field_item(subject->result, "designs", i)) != NULL; i++)
+        cell_take(table, evidence_words(cell_of(design, row)));
+}
+
+/* A name such as disks-replaced is a standard failure, which this command runs. */
+static void simulation_command_add(const struct subject *subject, const struct table_row *row)
+{
+    struct json_object *design;
+    for (guint i = 0; (design = field_item(subject->result, "designs", i)) != NULL; i++) {
+        struct json_object *cell = field(design, row->key);
+        if (field_count(cell, "simulated") == 0 || report_find(subject->report, "simulate") != NULL ||
+            g_str_equal(simulated_failure(cell), "no fault"))
+            continue;
+        const char *directory = subject->wishes.directory;
+        g_autofree char *file = g_build_filename(directory != NULL ? directory : "", "scenario.yaml", NULL);
+        g_autoptr(GString) line = g_string_new("crashq compare");
+        command_add(line, "", file);
+        command_add(line, "--only", field_text(design, "name"));
+        command_add(line, "--faults", simulated_failure(cell));
+        command_line_add(subject->report, "simulate", line->str);
     }
 }
 
@@ -203,7 +227,7 @@ void report_of_check_table(struct subject *subject)
         report_labelled(report, BLOCK_TEXT, "verdict", "%s", field_text(item, ""));
     losses_say(report, subject->result);
     struct page_table *table =
-        report_table(report, "The fewest faults of nodes and connections that harm a message.", "k:faults needed to");
+        report_table(report, "What each design can do to a message, and with which faults.", "k:design");
     for (guint i = 0; (item = field_item(subject->result, "designs", i)) != NULL; i++)
         column_add(table, 'k', field_text(item, "name"));
     for (const struct table_row *row = rows; row < rows + G_N_ELEMENTS(rows); row++)
@@ -211,6 +235,8 @@ void report_of_check_table(struct subject *subject)
             row_add(subject, table, row);
     g_autoptr(GPtrArray) cells = cells_list(subject->result);
     bounds_add(subject, cells);
+    for (const struct table_row *row = rows; row < rows + G_N_ELEMENTS(rows); row++)
+        simulation_command_add(subject, row);
     for (guint i = 0; i < cells->len; i++)
         if (field(cells->pdata[i], "counterexample") != NULL)
             next_command_add(subject, "trace", field_text(cells->pdata[i], "counterexample"), "");

@@ -2,7 +2,6 @@
  * Its JUnit test cases follow that verdict, so a cell that also fails in the baseline does not fail in CI. */
 #include "analysis/report/matrix/report_matrix.h"
 #include "analysis/report/report.h"
-#include "sim/scenario/variants/fault_sets.h"
 
 enum { SHOWN_OF_A_KIND = 3, VALUE_CHARACTERS_MAX = 60 };
 
@@ -38,28 +37,37 @@ static GPtrArray *findings_of(struct json_object *gate, const struct finding_kin
     return found;
 }
 
-static char *finding_sentence(const struct finding_kind *kind, struct json_object *finding)
+/* Names the row of a finding as the table does. */
+static char *row_clause(const struct report *report, struct json_object *finding)
 {
-    const char *subject = field_text(finding, "subject"), *text = field_text(finding, "text");
+    const struct fault_matrix matrix = fault_matrix_read(report->matrix);
+    for (guint set = 0; set < matrix.sets; set++)
+        if (field_is(finding, "subject", field_text(matrix_set(&matrix, set), "name")))
+            return matrix_set_clause(&matrix, set);
+    return g_strconcat("with ", field_text(finding, "subject"), NULL);
+}
+
+static char *finding_sentence(const struct report *report, const struct finding_kind *kind, struct json_object *finding)
+{
     if (!kind->of_row)
-        return g_strdup_printf("%s: %s.", kind->opening, text);
-    return g_strdup_printf("%s with %s: %s.", kind->opening,
-                           g_str_equal(subject, FAULT_SET_NONE) ? "no fault" : subject, text);
+        return g_strdup_printf("%s: %s.", kind->opening, field_text(finding, "text"));
+    g_autofree char *clause = row_clause(report, finding);
+    return g_strdup_printf("%s %s: %s.", kind->opening, clause, field_text(finding, "text"));
 }
 
 static void findings_say(struct report *report, const struct finding_kind *kind, const GPtrArray *findings)
 {
-    g_autoptr(GPtrArray) folded = g_ptr_array_new();
+    g_autoptr(GPtrArray) folded = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; i < findings->len; i++) {
-        g_autofree char *sentence = finding_sentence(kind, findings->pdata[i]);
+        g_autofree char *sentence = finding_sentence(report, kind, findings->pdata[i]);
         bool folds = kind->of_row && i >= SHOWN_OF_A_KIND && findings->len > SHOWN_OF_A_KIND + 1;
         report_add(report, BLOCK_ANSWER, "%s", sentence)->detail = folds;
         if (folds)
-            g_ptr_array_add(folded, (char *)field_text(findings->pdata[i], "subject"));
+            g_ptr_array_add(folded, row_clause(report, findings->pdata[i]));
     }
     g_autofree char *others = list_words(folded);
     if (folded->len > 0 && !report->verbose)
-        report_add(report, BLOCK_ANSWER, "Likewise with %s.", others);
+        report_add(report, BLOCK_ANSWER, "Likewise %s.", others);
 }
 
 /* A whole list of faults would bury the other changes. */
@@ -104,7 +112,7 @@ static void case_add(struct report *report, struct json_object *gate, const char
             if (kind->of_row ? set == NULL || !field_is(findings->pdata[i], "subject", set)
                              : g_strcmp0(kind->name, kind_name) != 0)
                 continue;
-            g_autofree char *sentence = finding_sentence(kind, findings->pdata[i]);
+            g_autofree char *sentence = finding_sentence(report, kind, findings->pdata[i]);
             g_string_append_printf(message, "%s%s", message->len > 0 ? " " : "", sentence);
             outcome = outcome_worst(outcome, result_outcome(findings->pdata[i]));
         }

@@ -10,7 +10,8 @@
 
 char *matrix_cell_name(const struct fault_matrix *matrix, guint set, guint variant)
 {
-    return g_strconcat(matrix_variant(matrix, variant), " with ", matrix_set_name(matrix, set), NULL);
+    g_autofree char *clause = matrix_set_clause(matrix, set);
+    return g_strconcat(matrix_variant(matrix, variant), " ", clause, NULL);
 }
 
 char *matrix_cell_reason(const struct fault_matrix *matrix, guint set, guint variant)
@@ -93,10 +94,13 @@ static void shown_lines_add(struct page_table *table, const struct fault_matrix 
 {
     struct json_object *point = matrix_point(matrix, set, variant);
     struct json_object *worst = field(matrix_cell(matrix, set, variant), "worst_run");
-    for (size_t i = 0; i < MATRIX_SHOWN; i++) {
-        const struct matrix_measure_row *row = &matrix_rows[matrix_shown[i]];
+    for (enum matrix_measure id = MATRIX_WAIT; id < MATRIX_MEASURES && matrix_has_waits(matrix); id++)
+        line_add(table, matrix_rows[id].words,
+                 estimate_cell(point, MEASURE_SECONDS, matrix_estimate(matrix, set, variant, id)), NULL);
+    for (size_t i = 0; i < MATRIX_SCORES; i++) {
+        const struct matrix_measure_row *row = &matrix_rows[matrix_scores[i]];
         line_add(
-            table, row->words, estimate_cell(point, row->unit, matrix_estimate(matrix, set, variant, matrix_shown[i])),
+            table, row->words, estimate_cell(point, row->unit, matrix_estimate(matrix, set, variant, matrix_scores[i])),
             field(worst, row->key) != NULL ? estimate_cell(point, row->unit, field_interval(worst, row->key)) : NULL);
     }
     double hits = field_number(matrix_value(matrix, set, variant, MATRIX_LOST), "hits");

@@ -44,7 +44,7 @@ static const char *verdict_words(struct json_object *candidate)
 
 static void table_add(struct report *report, struct json_object *choice)
 {
-    struct json_object *candidate = field_item(choice, "candidates", 0);
+    struct json_object *candidate;
     g_autoptr(GPtrArray) keys =
         field_keys(field_item(choice, "candidates", field_count(choice, "candidates") - 1), "values");
     struct page_table *table =
@@ -52,16 +52,20 @@ static void table_add(struct report *report, struct json_object *choice)
     table->whole = true;
     for (guint i = 0; i < keys->len; i++)
         column_add(table, 't', keys->pdata[i]);
-    for (size_t i = 0; i < MATRIX_SHOWN; i++)
-        column_add(table, 'n', matrix_rows[matrix_shown[i]].words);
+    bool has_waits = false; /* see matrix_has_waits() */
+    for (guint row = 0; (candidate = field_item(choice, "candidates", row)) != NULL; row++)
+        has_waits |= field(candidate, matrix_rows[MATRIX_WAIT].key) != NULL;
+    const enum matrix_measure shown[] = {MATRIX_LOST, MATRIX_DUPLICATED, has_waits ? MATRIX_WAIT : MATRIX_SLOWEST};
+    for (size_t i = 0; i < G_N_ELEMENTS(shown); i++)
+        column_add(table, 'n', matrix_rows[shown[i]].words);
     column_add(table, 'n', "runs");
     column_add(table, 't', "verdict");
     column_add(table, 't', "worst failure");
     for (guint row = 0; (candidate = field_item(choice, "candidates", row)) != NULL; row++) {
         for (guint i = 0; i < keys->len; i++)
             cell_add(table, field_text(field_member(field(candidate, "values"), keys->pdata[i]), ""));
-        for (size_t i = 0; i < MATRIX_SHOWN; i++) {
-            const struct matrix_measure_row *measure = &matrix_rows[matrix_shown[i]];
+        for (size_t i = 0; i < G_N_ELEMENTS(shown); i++) {
+            const struct matrix_measure_row *measure = &matrix_rows[shown[i]];
             cell_take(table, matrix_number_words(NULL, measure->unit, field_interval(candidate, measure->key)));
         }
         cell_add(table, field_text(candidate, "runs"));

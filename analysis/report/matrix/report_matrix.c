@@ -9,132 +9,6 @@
 #include "analysis/report/notes/majority_note.h"
 #include "analysis/report/sentences/overload_words.h"
 
-/* ---- the table ---- */
-
-static bool is_expected(const struct fault_matrix *matrix, guint set, guint variant)
-{
-    return field_count(matrix_point(matrix, set, variant), "expectations") > 0;
-}
-
-static guint expected_count(const struct fault_matrix *matrix)
-{
-    guint count = 0;
-    for (guint set = 0; set < matrix->sets; set++)
-        for (guint variant = 0; variant < matrix->variants; variant++)
-            count += is_expected(matrix, set, variant);
-    return count;
-}
-
-static char *passes_words(const struct fault_matrix *matrix, guint variant)
-{
-    guint judged = 0, passed = 0;
-    for (guint set = 0; set < matrix->sets; set++) {
-        judged += matrix_has_verdict(matrix, set, variant);
-        passed += matrix_cell_shade(matrix, set, variant) == SHADE_PASS;
-    }
-    return g_strdup_printf("%u of %u", passed, judged);
-}
-
-static void heads_add(struct page_table *table, const struct fault_matrix *matrix)
-{
-    for (guint variant = 0; variant < matrix->variants; variant++) {
-        g_autofree char *remark = matrix_variant_remark(matrix, variant);
-        g_autofree char *head = g_strconcat(matrix_variant(matrix, variant), *remark != '\0' ? "\n" : "", remark, NULL);
-        column_add(table, 't', head);
-    }
-    cell_add(table, "");
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        cell_add(table, MATRIX_HEADS);
-}
-
-static void costs_add(struct page_table *table, const struct fault_matrix *matrix)
-{
-    table->second_head = page_table_rows(table);
-    cell_add(table, "without faults");
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        cell_add(table, matrix_variant(matrix, variant));
-    for (enum matrix_measure cost = MATRIX_IMPACTS; cost < MATRIX_COSTS_END; cost++) {
-        if (!matrix_has_cost(matrix, cost))
-            continue;
-        cell_add(table, matrix_rows[cost].words);
-        for (guint variant = 0; variant < matrix->variants; variant++)
-            cell_take(table, matrix_value_words(matrix, matrix->calm, variant, cost));
-    }
-}
-
-/* A line below the row of a real broker. */
-static void predictions_add(struct page_table *table, const struct fault_matrix *matrix, guint set)
-{
-    bool any = false;
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        any |= field(matrix_cell(matrix, set, variant), "prediction") != NULL;
-    if (!any)
-        return;
-    cell_add(table, "  simulated");
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        cell_take(table, matrix_prediction_words(matrix, set, variant));
-}
-
-/* "40 s to 63 s", of the long rows or of the others. NULL: none of them states its window. */
-static char *lengths_words(const struct fault_matrix *matrix, bool long_rows)
-{
-    double shortest = NAN, longest = NAN;
-    for (guint set = 0; set < matrix->sets; set++) {
-        if (matrix_row_is_long(matrix, set) != long_rows)
-            continue;
-        shortest = fmin(shortest, matrix_window_s(matrix, set));
-        longest = fmax(longest, matrix_window_s(matrix, set));
-    }
-    if (isnan(longest))
-        return NULL;
-    g_autofree char *from = rounded_words(MEASURE_SECONDS, shortest), *to = rounded_words(MEASURE_SECONDS, longest);
-    return g_str_equal(from, to) ? g_strdup(to) : g_strconcat(from, " to ", to, NULL);
-}
-
-/* An availability is a share of this time. */
-static char *windows_words(const struct fault_matrix *matrix)
-{
-    g_autofree char *usual = lengths_words(matrix, false), *longer = lengths_words(matrix, true);
-    if (usual == NULL)
-        return g_strdup("");
-    if (longer == NULL)
-        return g_strdup_printf(" Rows are measured for %s.", usual);
-    return g_strdup_printf(" Rows are measured for %s, and those with + for %s.", usual, longer);
-}
-
-static void grid_add(const struct subject *subject, const struct fault_matrix *matrix)
-{
-    g_autoptr(GPtrArray) setup = field_texts(matrix->result, "shared_setup");
-    g_autofree char *list = list_words(setup), *legend = matrix_legend(matrix), *further = matrix_further_words(matrix);
-    g_autofree char *windows = windows_words(matrix);
-    g_autofree char *caption =
-        g_strconcat("Loss, availability and latency", setup->len > 0 ? ", with " : "", list, ".", windows, NULL);
-    struct page_table *table = report_table(subject->report, caption, "k:failure");
-    table->whole = true;
-    heads_add(table, matrix);
-    for (guint set = 0; set < matrix->sets; set++) {
-        cell_take(table, matrix_set_words(matrix, set));
-        for (guint variant = 0; variant < matrix->variants; variant++) {
-            cell_take(table, matrix_cell_words(matrix, set, variant));
-            cell_tone(table, (enum grid_tone)(TONE_SHADES + (int)matrix_cell_shade(matrix, set, variant)));
-            cell_open_to(table, matrix_cell_details(subject, matrix, set, variant));
-        }
-        predictions_add(table, matrix, set);
-    }
-    if (expected_count(matrix) > 0) {
-        cell_add(table, "cells that pass");
-        for (guint variant = 0; variant < matrix->variants; variant++)
-            cell_take(table, passes_words(matrix, variant));
-    }
-    if (matrix->calm < matrix->sets)
-        costs_add(table, matrix);
-    report_add(subject->report, BLOCK_NOTE, "%s%s%s", legend, *further != '\0' ? "\n" : "", further);
-    for (int i = 0; i < 2; i++) { /* both go first, where no heading can hide them */
-        GPtrArray *blocks = subject->report->blocks;
-        g_ptr_array_insert(blocks, 0, g_ptr_array_steal_index(blocks, blocks->len - 1));
-    }
-}
-
 /* ---- the verdict and the notes ---- */
 
 static void verdict_add(const struct subject *subject, const struct fault_matrix *matrix)
@@ -146,7 +20,8 @@ static void verdict_add(const struct subject *subject, const struct fault_matrix
         for (guint variant = 0; variant < matrix->variants; variant++) {
             g_autofree char *name = matrix_cell_name(matrix, set, variant),
                             *reason = matrix_cell_reason(matrix, set, variant);
-            report_case(subject->report, matrix_outcome(matrix, set, variant), reason, "%s", name);
+            report_case(subject->report, matrix_outcome(matrix, set, variant), reason, "%s with %s",
+                        matrix_variant(matrix, variant), matrix_set_name(matrix, set));
             if (matrix_outcome(matrix, set, variant) == verdict && deciding++ == 0)
                 example = g_strconcat(name, ": ", reason, NULL);
         }
@@ -155,7 +30,7 @@ static void verdict_add(const struct subject *subject, const struct fault_matrix
                         deciding > 1 ? "such as " : "", example);
     else if (field_number(matrix->result, "runs") < field_number(matrix->result, "asked") && verdict != OUTCOME_HELD)
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "this table is provisional, and can miss a loss");
-    else if (verdict == OUTCOME_HELD && expected_count(matrix) > 0)
+    else if (verdict == OUTCOME_HELD && matrix_has_expectations(matrix))
         report_labelled(subject->report, BLOCK_TEXT, "verdict", "every %scell met its expectations",
                         deciding < cells ? "tested " : "");
 }
@@ -193,20 +68,22 @@ static void majority_cell_add(struct report *report, const struct fault_matrix *
     for (guint set = 0; set < matrix->sets; set++)
         for (guint variant = 0; variant < matrix->variants; variant++) {
             struct json_object *point = matrix_point(matrix, set, variant);
-            g_autofree char *name = g_strdup_printf("%s in '%s'", matrix_variant(matrix, variant),
-                                                    field_text(matrix_set(matrix, set), "name"));
+            g_autofree char *name = matrix_cell_name(matrix, set, variant);
             if (field_number(point, "reasons.majority.voters") == 2 && majority_note_add(report, point, name))
                 return;
         }
 }
 
-/* The order of the colours: a failed cell, then by loss, and then by downtime. 0: the cell shows no impact. */
+/* The order of the colours: a failed cell, then by the harmed messages, and then by the wait. 0: it shows no impact. */
 static double cell_rank(const struct fault_matrix *matrix, guint set, guint variant)
 {
-    double lost = matrix_estimate(matrix, set, variant, MATRIX_LOST).centre;
+    struct cell_reading reading = matrix_reading(matrix, set, variant);
     if (matrix_outcome(matrix, set, variant) == OUTCOME_FAILED)
         return INFINITY;
-    return lost > 0 ? 1 + lost : fmax(1 - matrix_estimate(matrix, set, variant, MATRIX_AVAILABILITY).centre, 0);
+    if (!reading.is_worse)
+        return 0;
+    double below_one = reading.value.centre / (1 + reading.value.centre);
+    return below_one + !reading_is_time(reading) + measure_is_loss(reading.measure);
 }
 
 static void gate_cell_add(const struct subject *subject, const struct fault_matrix *matrix)
@@ -234,31 +111,12 @@ static void worst_cell_add(const struct subject *subject, const struct fault_mat
         command_line_add(subject->report, "explain", command);
 }
 
-/* Default timeouts often decide how long a failover takes, and a run of its cell names them. This offers the first
- * failover that had to wait for a failure detector. */
-static void failover_cell_add(const struct subject *subject, const struct fault_matrix *matrix)
-{
-    for (guint set = 0; set < matrix->sets; set++)
-        for (guint variant = 0; variant < matrix->variants; variant++) {
-            double detection_s = field_number(matrix_point(matrix, set, variant), "reasons.failover.detection");
-            if (!(detection_s >= matrix_rows[MATRIX_STOP].minor))
-                continue;
-            g_autofree char *command = matrix_cell_command(subject, matrix, set, variant);
-            report_labelled(subject->report, BLOCK_ANSWER, "note",
-                            "Timeouts decide how long a failover takes, including the clients' defaults. To see which "
-                            "one, run that cell alone.")
-                ->detail = true;
-            command_line_add(subject->report, "failover", command)->detail = true;
-            return;
-        }
-}
-
 static bool is_footer_note(const struct page_block *block)
 {
     return block->kind == BLOCK_ANSWER && block->label != NULL && !block->detail;
 }
 
-/* The legend and the further impacts take two lines. An undecided cell limits the verdict, so its note goes first. */
+/* An undecided cell limits the verdict, so its note goes first. */
 void matrix_footer_fit(struct report *report)
 {
     enum { NOTES_MAX = 2 };
@@ -374,22 +232,29 @@ void report_of_matrix(struct subject *subject)
     seeds_origin_add(subject, "seed");
     bool is_gate = field(subject->result, "baseline") != NULL;
     (is_gate ? baseline_summary_add : verdict_add)(subject, &matrix);
+    bool is_choice = field(subject->result, "choice") != NULL;
     overloaded_entries_add(subject->report, points);
-    if (field(subject->result, "choice") != NULL)
+    if (is_choice)
         choice_add(subject);
     else if (!is_gate)
-        matrix_summary_add(subject->report, &matrix);
+        matrix_decision_add(subject->report, &matrix);
     g_autoptr(GPtrArray) failed = failed_variants(&matrix);
-    if (field(subject->result, "choice") == NULL)
+    if (!is_choice)
         lengthening_say(subject, failed);
     g_autofree char *agreement = matrix_agreement_words(&matrix);
     if (agreement != NULL)
         report_add(subject->report, BLOCK_ANSWER, "%s", agreement);
     shortening_say(subject);
-    subject->report->concluded = true; /* unlike report_conclude(), it keeps the sentence of every variant */
-    grid_add(subject, &matrix);
-    for (guint i = 0; i < 2 && field(subject->result, "choice") != NULL; i++) /* the candidates' table sums it up */
-        ((struct page_block *)subject->report->blocks->pdata[i])->detail = true;
+    subject->report->concluded = true; /* unlike report_conclude(), it keeps all findings of a gate */
+    if (!is_choice)
+        figure_add(subject, (struct figure_wish){.kind = "waits", .lead = "", .wide = true});
+    guint first = subject->report->blocks->len;
+    matrix_overview_add(subject->report, &matrix);
+    matrix_cells_add(subject, &matrix);
+    if (is_choice) /* the candidates' table sums them up */
+        report_details_from(subject->report, first);
+    else if (!is_gate)
+        matrix_timeouts_say(subject->report, &matrix);
     gaps_add(subject->report, &matrix);
     majority_cell_add(subject->report, &matrix);
     entries_notes_add(subject, points);
@@ -399,5 +264,4 @@ void report_of_matrix(struct subject *subject)
     repeat_add(subject, command_begin(subject, "compare", only));
     baseline_repeat_complete(subject);
     (is_gate ? gate_cell_add : worst_cell_add)(subject, &matrix);
-    failover_cell_add(subject, &matrix);
 }

@@ -10,11 +10,34 @@ void report_of_matrix(struct subject *subject);
 void generated_notes_add(const struct subject *subject);
 /* Warns if any of these failed variants, given by name, met longer failures than it would alone. */
 void lengthening_say(const struct subject *subject, const GPtrArray *failed);
-/* After all notes are added: leaves those beyond the footer's four lines to --verbose. */
+/* After all notes are added: leaves all but the first two to --verbose. */
 void matrix_footer_fit(struct report *report);
 
-/* matrix_summary.c: a sentence on what each variant gains and costs. */
-void matrix_summary_add(struct report *report, const struct fault_matrix *matrix);
+/* ---- matrix_table.c ---- */
+
+/* Adds an empty table with these leading columns, and then a column for each variant. */
+struct page_table *matrix_table_add(struct report *report, const struct fault_matrix *matrix, const char *caption,
+                                    const char *const *heads);
+/* Adds the table of the cells, and its note. */
+void matrix_cells_add(const struct subject *subject, const struct fault_matrix *matrix);
+/* Adds a table with this measure of the first result in each cell, for --measure. `name` is for people. */
+void matrix_measure_add(struct report *report, const struct results *results, const char *path, const char *name);
+
+/* matrix_decision.c: at most three sentences on which variant to use. */
+void matrix_decision_add(struct report *report, const struct fault_matrix *matrix);
+/* matrix_overview.c: the table of each variant's loss, availability, latency and cost. */
+void matrix_overview_add(struct report *report, const struct fault_matrix *matrix);
+
+/* ---- matrix_reasons.c. The caller frees the results. ---- */
+
+/* Why the worst cell of a row is as it is; "": no reason was measured. */
+char *matrix_row_reason(const struct fault_matrix *matrix, guint set);
+/* The measures in which the real cells of a row differ from their predictions. */
+char *matrix_prediction_reason(const struct fault_matrix *matrix, guint set);
+/* A line for the worst loss of each variant, and one for its failed expectations. */
+char *matrix_harm_lines(const struct fault_matrix *matrix);
+/* Names the timeouts that decide the wait in the main failure. */
+void matrix_timeouts_say(struct report *report, const struct fault_matrix *matrix);
 
 /* baseline_summary.c: the verdict, the conclusion and the test cases of a result with the member `baseline`. */
 void baseline_summary_add(const struct subject *subject, const struct fault_matrix *matrix);
@@ -25,7 +48,7 @@ void baseline_repeat_complete(const struct subject *subject);
 
 /* ---- matrix_details.c. The caller frees the results. ---- */
 
-char *matrix_cell_name(const struct fault_matrix *matrix, guint set, guint variant); /* "quorum with no fault" */
+char *matrix_cell_name(const struct fault_matrix *matrix, guint set, guint variant); /* "quorum without a failure" */
 char *matrix_cell_reason(const struct fault_matrix *matrix, guint set, guint variant);
 /* The command that runs a cell's worst seed. */
 char *matrix_cell_command(const struct subject *subject, const struct fault_matrix *matrix, guint set, guint variant);

@@ -140,7 +140,7 @@ static bool shows_whole_result(const struct figure_kind *kind, const struct resu
 {
     struct json_object *result = results->trees->pdata[0];
     return (kind->draw == figure_timeline || kind->draw == figure_tune || kind->draw == figure_nines ||
-            kind->draw == figure_matrix) &&
+            kind->draw == figure_waits) &&
            kind == figure_kind_fitting(results) && results->trees->len == 1 && results->only == NULL &&
            field(result, "verdict") != NULL && field(result, "program") == NULL;
 }
@@ -176,6 +176,8 @@ static const char *scope_words(const struct figure_kind *kind, const struct resu
 char *caption_finding(const struct drawing *drawing, const struct figure_kind *kind, const struct results *results,
                       const struct report *page)
 {
+    if (kind->draw == figure_matrix) /* it shows the same result as the default plot */
+        kind = figure_kind_find("waits");
     if (drawing->measures == NULL && shows_whole_result(kind, results))
         return page == NULL ? summary_finding(results) : NULL;
     if (kind->runs && (results->variants->len < 2 || kind->draw == figure_live))

@@ -24,10 +24,12 @@ const struct matrix_measure_row matrix_rows[MATRIX_MEASURES] = {
     {"slowest", "slowest job", "jobs.time_to_success.max", MEASURE_SECONDS, 1},
     {"forgotten", "forgotten", "messages.forgotten", MEASURE_COUNT, 0},
     {"erased", "erased after processing", "messages.erased", MEASURE_COUNT, 0},
+    {"wait", "longest wait", "outage.longest_wait", MEASURE_SECONDS, 0.1},
+    {"stop", "longest stop", "outage.longest_stop", MEASURE_SECONDS, 1},
 };
 
-const enum matrix_measure matrix_shown[MATRIX_SHOWN] = {MATRIX_LOST, MATRIX_DUPLICATED, MATRIX_AVAILABILITY,
-                                                        MATRIX_SLOWEST};
+const enum matrix_measure matrix_scores[MATRIX_SCORES] = {MATRIX_LOST, MATRIX_DUPLICATED, MATRIX_AVAILABILITY,
+                                                          MATRIX_SLOWEST};
 
 static enum score_id worse_availability(const struct scorecard *card)
 {
@@ -71,18 +73,25 @@ const char *matrix_set_name(const struct fault_matrix *matrix, guint set)
     return set == matrix->calm ? "no fault" : field_text(matrix_set(matrix, set), "name");
 }
 
-double matrix_window_s(const struct fault_matrix *matrix, guint set)
+double matrix_main_rank(const char *set_name, double stop_s)
 {
-    struct json_object *window = field(matrix_set(matrix, set), "window");
-    return field_number(window, "until") - field_number(window, "from");
+    return fmax(stop_s, 0) + (g_str_equal(set_name, "machine-dies") ? 1e9 : 0);
 }
 
-bool matrix_row_is_long(const struct fault_matrix *matrix, guint set)
+guint matrix_main_set(const struct fault_matrix *matrix)
 {
-    for (guint other = 0; other < matrix->sets; other++)
-        if (matrix_window_s(matrix, set) > 2 * matrix_window_s(matrix, other))
-            return true;
-    return false;
+    guint chosen = matrix->sets;
+    double chosen_rank = -1;
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; set != matrix->calm && variant < matrix->variants; variant++) {
+            double stop_s = matrix_estimate(matrix, set, variant, MATRIX_ANY_STOP).centre;
+            double rank = matrix_main_rank(matrix_set_name(matrix, set), stop_s);
+            if (matrix_untested(matrix, set, variant) == NULL && rank > chosen_rank) {
+                chosen = set;
+                chosen_rank = rank;
+            }
+        }
+    return chosen;
 }
 
 const char *matrix_variant(const struct fault_matrix *matrix, guint variant)
@@ -119,15 +128,26 @@ struct json_object *matrix_value(const struct fault_matrix *matrix, guint set, g
     return field(matrix_cell(matrix, set, variant), matrix_rows[measure].key);
 }
 
+bool matrix_has_waits(const struct fault_matrix *matrix)
+{
+    return field_is(matrix->result, "matrix.has_waits", "true");
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): a wait uses the stop, which uses only stored values */
 static struct interval stored_estimate(const struct fault_matrix *matrix, guint set, guint variant,
                                        enum matrix_measure measure)
 {
+    if (measure >= MATRIX_WAIT && !matrix_has_waits(matrix)) {
+        bool is_wait = measure == MATRIX_WAIT;
+        struct interval one = stored_estimate(matrix, set, variant, is_wait ? MATRIX_SLOWEST : MATRIX_STOP);
+        struct interval other = stored_estimate(matrix, set, variant, is_wait ? MATRIX_ANY_STOP : MATRIX_DELIVERY_STOP);
+        return isnan(one.centre) || other.centre > one.centre ? other : one;
+    }
+    if (matrix_score_row(&(struct scorecard){0}, measure) == SCORE_ROWS)
+        return field_interval(matrix_value(matrix, set, variant, measure), "estimate");
     struct scorecard card = scorecard_stored(matrix_point(matrix, set, variant));
     scorecard_until_success(&card);
-    enum score_id row = matrix_score_row(&card, measure);
-    if (row == SCORE_ROWS)
-        return field_interval(matrix_value(matrix, set, variant, measure), "estimate");
-    return card.scores[row].value;
+    return card.scores[matrix_score_row(&card, measure)].value;
 }
 
 /* A run without its fault, or one that did not finish, makes a mean look better than it is. */
@@ -140,6 +160,51 @@ struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, gu
     if (is_real && matrix_untested(matrix, set, variant) != NULL && !shows_impact)
         return (struct interval){.centre = NAN, .low = NAN, .high = NAN};
     return estimate;
+}
+
+struct interval matrix_measured(const struct fault_matrix *matrix, const struct results *results, guint set,
+                                guint variant, const char *path)
+{
+    struct json_object *point = matrix_point(matrix, set, variant);
+    for (guint i = 0; point != NULL && i < results->variants->len; i++)
+        if (variant_at(results, i)->point == point)
+            return result_interval(variant_at(results, i), path);
+    return (struct interval){.centre = NAN, .low = NAN, .high = NAN};
+}
+
+/* Poison messages are dropped in every row, and would hide all waits. */
+bool matrix_has_harm(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure harm)
+{
+    if (!(matrix_estimate(matrix, set, variant, harm).centre > 0))
+        return false;
+    return measure_is_loss(harm) ||
+           (set != matrix->calm && field_number(matrix_value(matrix, set, variant, harm), "blamed") > 0);
+}
+
+static bool exceeds_calm(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
+{
+    double value = matrix_estimate(matrix, set, variant, measure).centre;
+    double usual = fmax(matrix_estimate(matrix, matrix->calm, variant, measure).centre, 0);
+    return value > MATRIX_MATERIAL * usual && value >= matrix_rows[measure].minor;
+}
+
+/* A lost, dropped or rejected message does not wait. And with long jobs, the normal queueing can hide a stop. */
+struct cell_reading matrix_reading(const struct fault_matrix *matrix, guint set, guint variant)
+{
+    static const enum matrix_measure harms[] = {MATRIX_LOST,    MATRIX_ERASED, MATRIX_FORGOTTEN,
+                                                MATRIX_DROPPED, MATRIX_FAILED, MATRIX_UNFINISHED};
+    for (size_t i = 0; i < G_N_ELEMENTS(harms); i++) {
+        if (!matrix_has_harm(matrix, set, variant, harms[i]))
+            continue;
+        double runs = matrix_runs(matrix, set, variant);
+        double hits = fmin(field_number(matrix_value(matrix, set, variant, harms[i]), "hits"), runs);
+        double count = matrix_estimate(matrix, set, variant, harms[i]).centre * runs / fmax(hits, 1);
+        return (struct cell_reading){harms[i], {.centre = round(count)}, true};
+    }
+    bool waits_longer = exceeds_calm(matrix, set, variant, MATRIX_WAIT);
+    bool hides_stop = !waits_longer && exceeds_calm(matrix, set, variant, MATRIX_ANY_STOP);
+    enum matrix_measure measure = hides_stop ? MATRIX_ANY_STOP : MATRIX_WAIT;
+    return (struct cell_reading){measure, matrix_estimate(matrix, set, variant, measure), waits_longer || hides_stop};
 }
 
 bool matrix_has_cost(const struct fault_matrix *matrix, enum matrix_measure cost)
@@ -171,6 +236,15 @@ enum outcome_kind matrix_outcome(const struct fault_matrix *matrix, guint set, g
         return OUTCOME_UNTESTED;
     bool holds_untested = result_outcome(point) == OUTCOME_HELD && matrix_untested(matrix, set, variant) != NULL;
     return holds_untested ? OUTCOME_SKIPPED : result_outcome(point);
+}
+
+bool matrix_has_expectations(const struct fault_matrix *matrix)
+{
+    struct json_object *point;
+    for (guint i = 0; (point = field_item(matrix->result, "points", i)) != NULL; i++)
+        if (field_count(point, "expectations") > 0)
+            return true;
+    return false;
 }
 
 bool matrix_has_verdict(const struct fault_matrix *matrix, guint set, guint variant)

@@ -1,8 +1,8 @@
 /* A matrix is a sweep over named fault sets: a row for each set, and a column for each variant. This module lists the
  * measures of its cells, and words a cell of result.json in the same way for reports and plots.
  *
- * Every cell shows the same four numbers of its own scorecard. None is relative to another cell, so a cell reads the
- * same as its scenario run alone. */
+ * A cell shows one number: its longest wait, or a harm that involves no wait. It is a measure of the cell's own runs,
+ * so a cell reads the same as its scenario run alone. */
 #ifndef CRASHQ_RESULT_MATRIX_H
 #define CRASHQ_RESULT_MATRIX_H
 
@@ -31,6 +31,8 @@ enum matrix_measure {
     MATRIX_SLOWEST,
     MATRIX_FORGOTTEN,
     MATRIX_ERASED,
+    MATRIX_WAIT,
+    MATRIX_ANY_STOP,
     MATRIX_MEASURES
 };
 
@@ -44,9 +46,9 @@ extern const struct matrix_measure_row matrix_rows[MATRIX_MEASURES];
 
 #define MATRIX_MATERIAL 1.25 /* a variant is worse than another only by at least this factor */
 
-/* The numbers that every cell shows. */
-enum { MATRIX_SHOWN = 4 };
-extern const enum matrix_measure matrix_shown[MATRIX_SHOWN];
+/* The rows of the scorecard that describe a run, and in which a real cell is compared with its prediction. */
+enum { MATRIX_SCORES = 4 };
+extern const enum matrix_measure matrix_scores[MATRIX_SCORES];
 /* The scorecard's row for one of them. Availability is the worse of publishing and delivery. Otherwise SCORE_ROWS. */
 enum score_id matrix_score_row(const struct scorecard *card, enum matrix_measure measure);
 
@@ -59,11 +61,10 @@ struct fault_matrix {
 /* Without the member `matrix`, it has no sets. */
 struct fault_matrix fault_matrix_read(struct json_object *result);
 struct json_object *matrix_set(const struct fault_matrix *matrix, guint set);
-const char *matrix_set_name(const struct fault_matrix *matrix, guint set); /* for people */
-/* The length of the row's window. NAN: it states none. */
-double matrix_window_s(const struct fault_matrix *matrix, guint set);
-/* Whether that is more than twice the shortest one, so that the same outage weighs much less in its availability. */
-bool matrix_row_is_long(const struct fault_matrix *matrix, guint set);
+const char *matrix_set_name(const struct fault_matrix *matrix, guint set); /* as in test cases */
+/* The main failure is the one by which a summary states how long the service stops. It has the highest rank. */
+double matrix_main_rank(const char *set_name, double stop_s);
+guint matrix_main_set(const struct fault_matrix *matrix); /* `sets`: no failure was tested */
 const char *matrix_variant(const struct fault_matrix *matrix, guint variant);
 /* The profile whose broker lacks this design, or NULL. */
 const char *matrix_unsupported_by(const struct fault_matrix *matrix, guint variant);
@@ -76,6 +77,28 @@ struct json_object *matrix_value(const struct fault_matrix *matrix, guint set, g
 /* The centre is NAN if it was not measured. An untested cell of a real broker has only its counts above 0. */
 struct interval matrix_estimate(const struct fault_matrix *matrix, guint set, guint variant,
                                 enum matrix_measure measure);
+/* The same for any measure of runs.csv. */
+struct interval matrix_measured(const struct fault_matrix *matrix, const struct results *results, guint set,
+                                guint variant, const char *path);
+/* Whether the cells have their waits and risks. Otherwise the slowest job stands for the longest wait. */
+bool matrix_has_waits(const struct fault_matrix *matrix);
+/* Whether the cell has lost such messages, or its faults have added such a harm. */
+bool matrix_has_harm(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure harm);
+
+struct cell_reading {            /* what a cell shows */
+    enum matrix_measure measure; /* MATRIX_WAIT, MATRIX_ANY_STOP or a count of messages */
+    struct interval value;       /* a count is the mean of the runs that had this harm */
+    bool is_worse;               /* than without faults */
+};
+struct cell_reading matrix_reading(const struct fault_matrix *matrix, guint set, guint variant);
+static inline bool reading_is_time(struct cell_reading reading)
+{
+    return reading.measure >= MATRIX_WAIT;
+}
+static inline bool measure_is_loss(enum matrix_measure measure)
+{
+    return measure == MATRIX_LOST || measure == MATRIX_ERASED || measure == MATRIX_FORGOTTEN;
+}
 /* Whether any variant has this cost. A real broker has no bytes or fsyncs. */
 bool matrix_has_cost(const struct fault_matrix *matrix, enum matrix_measure cost);
 /* The simulator's `estimate` for a cell of a real broker, and whether it `agrees`. NULL: there is none. */
@@ -85,6 +108,7 @@ struct json_object *matrix_prediction(const struct fault_matrix *matrix, guint s
 const char *matrix_untested(const struct fault_matrix *matrix, guint set, guint variant);
 /* OUTCOME_SKIPPED: it has held, but was not tested. */
 enum outcome_kind matrix_outcome(const struct fault_matrix *matrix, guint set, guint variant);
+bool matrix_has_expectations(const struct fault_matrix *matrix); /* in any cell */
 /* Whether it has expectations, or did not hold. */
 bool matrix_has_verdict(const struct fault_matrix *matrix, guint set, guint variant);
 /* A failed expectation of its point. NULL: after the last one. */
@@ -92,39 +116,44 @@ struct json_object *matrix_failure(const struct fault_matrix *matrix, guint set,
 
 /* ---- matrix_words.c. The caller frees each char*. ---- */
 
-#define MATRIX_JOINT " / " /* between the numbers of a cell, which writers can align */
 #define MATRIX_DIFFERS "≠"
-#define MATRIX_HEADS "lost / dup / avail / slowest"
 
 /* The colours, from pale to dark. plots/matrix.gp and plots/report/report.css use these numbers. */
 enum matrix_shade {
-    SHADE_FULL,
-    SHADE_UNDER_100,
-    SHADE_UNDER_99,
-    SHADE_UNDER_90,
-    SHADE_UNDER_50,
-    SHADE_LOSS,
+    SHADE_NORMAL,
+    SHADE_UNDER_1S,
+    SHADE_UNDER_10S,
+    SHADE_UNDER_1MIN,
+    SHADE_LONGER,
+    SHADE_HARM,
     SHADE_UNSURE,
     SHADE_PASS,
     SHADE_FAIL,
     SHADES
 };
 extern const char *const matrix_shade_words[SHADES];
-/* By the verdict if there is one. Otherwise by loss, and then by availability. */
+/* By the verdict if there is one, and otherwise by its reading. */
 enum matrix_shade matrix_cell_shade(const struct fault_matrix *matrix, guint set, guint variant);
 
-/* Its name, and its description on a second line. */
+/* The name of a row for people, such as "leader's machine dies". It belongs to the result. */
+const char *matrix_set_title(const struct fault_matrix *matrix, guint set);
+/* The same for a sentence: "when the leader's machine dies", "with own-faults" or "without a failure". */
+char *matrix_set_clause(const struct fault_matrix *matrix, guint set);
+/* Its title, and on a second line its name in --faults, or its description. */
 char *matrix_set_words(const struct fault_matrix *matrix, guint set);
-/* "no such design in rabbitmq-4.2", or "". */
+/* "not in rabbitmq-4.2", or "". */
 char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant);
-/* "4.1s", "≥10s", "-" for a count of 0, or "?". The value is not rounded across a target of `point`. */
+/* "4.1 s", "≥ 10 s" or "?". The value is not rounded across a target of `point`. */
 char *matrix_number_words(struct json_object *point, enum measure_unit unit, struct interval value);
-/* "PASS", "FAIL max-outage 43s > 15s", "not tested" or "". */
+/* Without the unit, and with one decimal below ten: "0.3", "2.8" or "11". */
+char *matrix_seconds_words(double seconds);
+/* "2.8", "≥ 40", "stop 3.0" or "lost 69". */
+char *matrix_reading_words(struct cell_reading reading);
+/* "PASS", "FAIL max-outage 43 s > 15 s", "not tested" or "". */
 char *matrix_verdict_words(const struct fault_matrix *matrix, guint set, guint variant);
-/* Its numbers. A second line has the verdict, and its runs if other cells have more. A cell that was not tested has
- * numbers only if they show an impact. */
+/* Its reading, and the verdict on a second line. A cell that was not tested has a reading only if that is worse. */
 char *matrix_cell_words(const struct fault_matrix *matrix, guint set, guint variant);
-/* The predicted numbers of a real cell, with MATRIX_DIFFERS before those that disagree. "": it has none. */
+/* The predicted reading of a real cell, after MATRIX_DIFFERS if they disagree. "": it has none. */
 char *matrix_prediction_words(const struct fault_matrix *matrix, guint set, guint variant);
 /* "4.1 s", "≥ 10 s", or "–" if it was not measured. */
 char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure);
@@ -132,9 +161,11 @@ char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint var
 char *matrix_runs_words(const struct fault_matrix *matrix);
 /* The share of the real cells that the simulator predicts. NULL: there are none. */
 char *matrix_agreement_words(const struct fault_matrix *matrix);
-/* How to read the cells. */
+/* "Longest wait of a message", unless the table has no waits. */
+const char *matrix_wait_title(const struct fault_matrix *matrix);
+/* Explains the words and signs that the cells use, a line for each. "": they need no explanation. */
 char *matrix_legend(const struct fault_matrix *matrix);
-/* The impacts that no cell shows, where the variants differ. "": there are none. */
-char *matrix_further_words(const struct fault_matrix *matrix);
+/* What each design of --replication is. "": the variants are no designs. */
+char *matrix_designs_words(const struct fault_matrix *matrix);
 
 #endif

@@ -1,32 +1,32 @@
-/* Gives the cells of a matrix (matrix.h) their texts and colours, and writes the lines below it. Four variants must fit
- * 120 columns, so a number has no space before its unit. */
+/* Gives the rows and cells of a matrix (matrix.h) their texts and colours. */
 #include <math.h>
 
 #include "analysis/result/comparison/matrix.h"
+#include "sim/scenario/designs.h"
+
+#define TITLE_PREFIX "when " /* of a description that names its row */
 
 const char *const matrix_shade_words[SHADES] = {
-    [SHADE_FULL] = "100 % available",
-    [SHADE_UNDER_100] = "under 100 %",
-    [SHADE_UNDER_99] = "under 99 %",
-    [SHADE_UNDER_90] = "under 90 %",
-    [SHADE_UNDER_50] = "under 50 %",
-    [SHADE_LOSS] = "lost messages",
+    [SHADE_NORMAL] = "as without a failure",
+    [SHADE_UNDER_1S] = "under 1 s",
+    [SHADE_UNDER_10S] = "under 10 s",
+    [SHADE_UNDER_1MIN] = "under 1 min",
+    [SHADE_LONGER] = "longer",
+    [SHADE_HARM] = "lost or failed messages",
     [SHADE_UNSURE] = "undecided",
     [SHADE_PASS] = "PASS",
     [SHADE_FAIL] = "FAIL",
 };
 
-static enum matrix_shade impact_shade(const struct fault_matrix *matrix, guint set, guint variant)
+static enum matrix_shade impact_shade(struct cell_reading reading)
 {
-    static const double floors[] = {
-        [SHADE_FULL] = 1, [SHADE_UNDER_100] = 0.99, [SHADE_UNDER_99] = 0.9, [SHADE_UNDER_90] = 0.5};
-    if (matrix_estimate(matrix, set, variant, MATRIX_LOST).centre > 0)
-        return SHADE_LOSS;
-    double availability = matrix_estimate(matrix, set, variant, MATRIX_AVAILABILITY).centre;
-    if (isnan(availability))
-        return SHADE_UNSURE;
-    enum matrix_shade shade = SHADE_FULL;
-    while (shade < SHADE_UNDER_50 && availability < floors[shade])
+    static const double limits_s[] = {[SHADE_UNDER_1S] = 1, [SHADE_UNDER_10S] = 10, [SHADE_UNDER_1MIN] = 60};
+    if (!reading_is_time(reading))
+        return SHADE_HARM;
+    if (!reading.is_worse)
+        return isnan(reading.value.centre) ? SHADE_UNSURE : SHADE_NORMAL;
+    enum matrix_shade shade = SHADE_UNDER_1S;
+    while (shade < SHADE_LONGER && reading.value.centre >= limits_s[shade])
         shade++;
     return shade;
 }
@@ -34,20 +34,43 @@ static enum matrix_shade impact_shade(const struct fault_matrix *matrix, guint s
 enum matrix_shade matrix_cell_shade(const struct fault_matrix *matrix, guint set, guint variant)
 {
     enum outcome_kind outcome = matrix_outcome(matrix, set, variant);
-    enum matrix_shade impact = impact_shade(matrix, set, variant);
+    enum matrix_shade impact = impact_shade(matrix_reading(matrix, set, variant));
     if (outcome >= OUTCOME_FAILED)
         return SHADE_FAIL;
     if (outcome != OUTCOME_HELD)
-        return impact == SHADE_LOSS ? SHADE_LOSS : SHADE_UNSURE;
+        return impact == SHADE_HARM ? SHADE_HARM : SHADE_UNSURE;
     return matrix_has_verdict(matrix, set, variant) ? SHADE_PASS : impact;
+}
+
+static const char *description_of(const struct fault_matrix *matrix, guint set)
+{
+    return field_text(matrix_set(matrix, set), "description");
+}
+
+const char *matrix_set_title(const struct fault_matrix *matrix, guint set)
+{
+    if (set == matrix->calm)
+        return "no failure";
+    if (!g_str_has_prefix(description_of(matrix, set), TITLE_PREFIX))
+        return matrix_set_name(matrix, set);
+    const char *title = description_of(matrix, set) + strlen(TITLE_PREFIX);
+    return g_str_has_prefix(title, "the ") ? title + strlen("the ") : title;
+}
+
+char *matrix_set_clause(const struct fault_matrix *matrix, guint set)
+{
+    if (set == matrix->calm)
+        return g_strdup("without a failure");
+    if (g_str_has_prefix(description_of(matrix, set), TITLE_PREFIX))
+        return g_strdup(description_of(matrix, set));
+    return g_strconcat("with ", matrix_set_name(matrix, set), NULL);
 }
 
 char *matrix_set_words(const struct fault_matrix *matrix, guint set)
 {
-    struct json_object *own = matrix_set(matrix, set);
-    const char *description = field_text(own, "description");
-    return g_strconcat(matrix_set_name(matrix, set), field_is(own, "stalls", "true") ? "*" : "",
-                       matrix_row_is_long(matrix, set) ? "+" : "", *description != '\0' ? "\n" : "", description, NULL);
+    const char *description = description_of(matrix, set);
+    const char *remark = g_str_has_prefix(description, TITLE_PREFIX) ? matrix_set_name(matrix, set) : description;
+    return g_strconcat(matrix_set_title(matrix, set), *remark != '\0' ? "\n" : "", remark, NULL);
 }
 
 char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant)
@@ -58,22 +81,15 @@ char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant)
 
 /* ---- numbers ---- */
 
-/* Frees `words`. */
-static char *unspaced(const char *sign, char *words)
-{
-    g_autofree char *taken = words;
-    GString *text = g_string_new(sign);
-    g_string_replace(g_string_append(text, taken), " ", "", 0);
-    return g_string_free(text, FALSE);
-}
-
 /* Formats the bound that proves an impact: the upper bound of a share, and the lower bound of anything else. */
 static char *bound_words(struct json_object *point, enum measure_unit unit, struct value_range range)
 {
     bool has_low = range.at_least > 0, has_high = range.at_most < (unit == MEASURE_SHARE ? 1 : INFINITY);
-    if (has_high && (unit == MEASURE_SHARE || !has_low))
-        return unspaced("≤", entry_amount_words(point, unit, range.at_most));
-    return has_low ? unspaced("≥", entry_amount_words(point, unit, range.at_least)) : g_strdup("?");
+    bool is_upper = has_high && (unit == MEASURE_SHARE || !has_low);
+    if (!is_upper && !has_low)
+        return g_strdup("?");
+    g_autofree char *amount = entry_amount_words(point, unit, is_upper ? range.at_most : range.at_least);
+    return g_strconcat(is_upper ? "≤ " : "≥ ", amount, NULL);
 }
 
 char *matrix_number_words(struct json_object *point, enum measure_unit unit, struct interval value)
@@ -82,9 +98,30 @@ char *matrix_number_words(struct json_object *point, enum measure_unit unit, str
         return g_strdup("?");
     if (estimate_is_bound(value))
         return bound_words(point, unit, value.range);
-    if (unit == MEASURE_COUNT && value.centre == 0)
-        return g_strdup("-");
-    return unspaced("", entry_amount_words(point, unit, value.centre));
+    return entry_amount_words(point, unit, value.centre);
+}
+
+char *matrix_seconds_words(double seconds)
+{
+    char digits[G_ASCII_DTOSTR_BUF_SIZE];
+    const char *format = "%.0f";
+    if (seconds > 0 && seconds < 9.95)
+        format = seconds < 0.095 ? "%.1g" : "%.1f";
+    return g_strdup(g_ascii_formatd(digits, sizeof digits, format, seconds > 0 ? fmax(seconds, 0.0001) : 0));
+}
+
+char *matrix_reading_words(struct cell_reading reading)
+{
+    static const char *const words[MATRIX_MEASURES] = {
+        [MATRIX_LOST] = "lost ",       [MATRIX_ERASED] = "erased ", [MATRIX_FORGOTTEN] = "forgot ",
+        [MATRIX_DROPPED] = "dropped ", [MATRIX_FAILED] = "failed ", [MATRIX_UNFINISHED] = "unfinished ",
+        [MATRIX_ANY_STOP] = "stop ",   [MATRIX_WAIT] = ""};
+    if (!isfinite(reading.value.centre))
+        return g_strdup("?");
+    if (!reading_is_time(reading))
+        return g_strdup_printf("%s%.0f", words[reading.measure], reading.value.centre);
+    g_autofree char *seconds = matrix_seconds_words(reading.value.centre);
+    return g_strconcat(words[reading.measure], estimate_is_bound(reading.value) ? "≥ " : "", seconds, NULL);
 }
 
 char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
@@ -98,7 +135,7 @@ char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint var
 
 /* ---- cells ---- */
 
-/* "max-outage 43s > 15s". The text of an expectation begins with its measure, as the user named it. */
+/* "max-outage 43 s > 15 s". The text of an expectation begins with its measure, as the user named it. */
 static char *failure_words(struct json_object *point, struct json_object *expectation)
 {
     const char *written = field_text(expectation, "text");
@@ -110,8 +147,8 @@ static char *failure_words(struct json_object *point, struct json_object *expect
                               .range = field_range(field(expectation, "bounds"))};
     if (!(fabs(actual.centre - limit) > 0)) /* a range, a list of impacts, or a strict limit that was reached */
         return g_strdup_printf("%s, got %s", written, field_text(expectation, "got"));
-    g_autofree char *got = actual.centre == 0 ? g_strdup("0") : matrix_number_words(point, unit, actual);
-    g_autofree char *wanted = unspaced("", value_words_precise(unit, limit));
+    g_autofree char *got = matrix_number_words(point, unit, actual);
+    g_autofree char *wanted = value_words_precise(unit, limit);
     bool counts_erased = g_str_equal(field_text(expectation, "measure"), "messages.lost") &&
                          field_number(point, "harm.erased.hits") > 0; /* unlike the cell's number */
     return g_strdup_printf("%.*s%s %s %c %s", (int)strcspn(written, " :"), written, counts_erased ? "+erased" : "", got,
@@ -148,35 +185,25 @@ char *matrix_verdict_words(const struct fault_matrix *matrix, guint set, guint v
 char *matrix_cell_words(const struct fault_matrix *matrix, guint set, guint variant)
 {
     g_autofree char *verdict = matrix_verdict_words(matrix, set, variant);
-    enum matrix_shade impact = impact_shade(matrix, set, variant);
-    if (matrix_untested(matrix, set, variant) != NULL && (impact == SHADE_FULL || impact == SHADE_UNSURE))
+    struct cell_reading reading = matrix_reading(matrix, set, variant);
+    if (matrix_untested(matrix, set, variant) != NULL && !reading.is_worse)
         return g_steal_pointer(&verdict);
-    GString *text = g_string_new(NULL);
-    for (size_t i = 0; i < MATRIX_SHOWN; i++) {
-        g_autofree char *number =
-            matrix_number_words(matrix_point(matrix, set, variant), matrix_rows[matrix_shown[i]].unit,
-                                matrix_estimate(matrix, set, variant, matrix_shown[i]));
-        g_string_append_printf(text, "%s%s", i > 0 ? MATRIX_JOINT : "", number);
-    }
-    if (*verdict != '\0')
-        g_string_append_printf(text, "\n%s", verdict);
-    if (matrix_runs(matrix, set, variant) < field_number(matrix->result, "runs"))
-        g_string_append_printf(text, "%s(%.0f runs)", *verdict != '\0' ? " " : "\n", matrix_runs(matrix, set, variant));
-    return g_string_free(text, FALSE);
+    g_autofree char *number = matrix_reading_words(reading);
+    return g_strconcat(number, *verdict != '\0' ? "\n" : "", verdict, NULL);
 }
 
 char *matrix_prediction_words(const struct fault_matrix *matrix, guint set, guint variant)
 {
-    GString *text = g_string_new(NULL);
-    for (size_t i = 0; i < MATRIX_SHOWN && field(matrix_cell(matrix, set, variant), "prediction") != NULL; i++) {
-        struct json_object *predicted = matrix_prediction(matrix, set, variant, matrix_shown[i]);
-        g_autofree char *number =
-            matrix_number_words(matrix_point(matrix, set, variant), matrix_rows[matrix_shown[i]].unit,
-                                field_interval(predicted, "estimate"));
-        g_string_append_printf(text, "%s%s%s", i > 0 ? MATRIX_JOINT : "",
-                               field_is(predicted, "agrees", "false") ? MATRIX_DIFFERS : "", number);
-    }
-    return g_string_free(text, FALSE);
+    struct json_object *prediction = field(matrix_cell(matrix, set, variant), "prediction");
+    if (prediction == NULL)
+        return g_strdup("");
+    struct cell_reading reading = {MATRIX_LOST, field_interval(prediction, "lost.estimate"), false};
+    reading.value.centre = ceil(reading.value.centre);
+    const char *wait = matrix_has_waits(matrix) ? "wait.estimate" : "slowest.estimate";
+    if (!(reading.value.centre > 0))
+        reading = (struct cell_reading){MATRIX_WAIT, field_interval(prediction, wait), false};
+    g_autofree char *number = matrix_reading_words(reading);
+    return g_strconcat(field_is(prediction, "agrees", "false") ? MATRIX_DIFFERS " " : "", number, NULL);
 }
 
 /* ---- the lines below the table ---- */
@@ -200,77 +227,46 @@ char *matrix_agreement_words(const struct fault_matrix *matrix)
                         : NULL;
 }
 
-#define DIFFERS_LEGEND                                                                                                 \
-    "\n" MATRIX_DIFFERS                                                                                                \
-    ": the real broker differs by more than a factor of 2, or lost messages where the simulator lost none."
+const char *matrix_wait_title(const struct fault_matrix *matrix)
+{
+    return matrix_has_waits(matrix) ? "Longest wait of a message" : "Slowest job, with its work";
+}
 
 char *matrix_legend(const struct fault_matrix *matrix)
 {
-    double runs = field_number(matrix->result, "runs");
-    g_autofree char *count = matrix_runs_words(matrix);
-    bool stalls = false, of_one_run = false;
-    for (guint set = 0; set < matrix->sets; set++) {
-        stalls |= field_is(matrix_set(matrix, set), "stalls", "true");
-        for (guint variant = 0; variant < matrix->variants; variant++)
-            of_one_run |= field(matrix_failure(matrix, set, variant, 0), "seed") != NULL;
+    static const char *const meanings[MATRIX_MEASURES] = {
+        [MATRIX_ANY_STOP] = "stop: the service stopped for so long, although the usual waits behind other jobs are "
+                            "longer.",
+        [MATRIX_FORGOTTEN] = "forgot: the broker lost confirmed messages, but workers happened to have them.",
+        [MATRIX_ERASED] = "erased: the log lost records that had been processed.",
+        [MATRIX_DROPPED] = "dropped: jobs that a worker gave up.",
+        [MATRIX_FAILED] = "failed: publishes that were rejected or never answered.",
+        [MATRIX_UNFINISHED] = "unfinished: messages that still waited at the end of the run."};
+    g_autoptr(GPtrArray) lines = g_ptr_array_new();
+    for (guint cell = 0; cell < matrix->sets * matrix->variants; cell++) {
+        const char *meaning =
+            meanings[matrix_reading(matrix, cell / matrix->variants, cell % matrix->variants).measure];
+        if (meaning != NULL && !g_ptr_array_find(lines, meaning, NULL))
+            g_ptr_array_add(lines, (char *)meaning);
     }
-    return g_strdup_printf("Means of %s%s. avail: worse of publishing and delivery. slowest: slowest job.%s%s", count,
-                           of_one_run && runs > 1 ? "; a FAIL shows one" : "", stalls ? " *With a backlog." : "",
-                           field_number(matrix->result, "matrix.agreement.share") < 1 ? DIFFERS_LEGEND : "");
+    if (field_number(matrix->result, "matrix.agreement.share") < 1)
+        g_ptr_array_add(lines, MATRIX_DIFFERS ": the real broker differs by more than a factor of 2, or lost messages "
+                                              "where the simulator lost none.");
+    g_ptr_array_add(lines, NULL);
+    return g_strjoinv("\n", (char **)lines->pdata);
 }
 
-static double amount_of(const struct fault_matrix *matrix, guint set, guint variant, enum matrix_measure measure)
+char *matrix_designs_words(const struct fault_matrix *matrix)
 {
-    return fmax(matrix_estimate(matrix, set, variant, measure).centre, 0);
-}
-
-static bool variants_differ(const struct fault_matrix *matrix, enum matrix_measure measure)
-{
-    for (guint set = 0; set < matrix->sets; set++) {
-        double lowest = INFINITY, highest = 0;
-        guint ran = 0;
-        for (guint variant = 0; variant < matrix->variants; variant++) {
-            if (matrix_point(matrix, set, variant) == NULL)
-                continue;
-            ran++;
-            lowest = fmin(lowest, amount_of(matrix, set, variant, measure));
-            highest = fmax(highest, amount_of(matrix, set, variant, measure));
-        }
-        lowest = ran > 1 ? lowest : 0;
-        if (highest > MATRIX_MATERIAL * lowest && highest - lowest >= matrix_rows[measure].minor)
-            return true;
-    }
-    return false;
-}
-
-/* "active 538, quorum 100", or "" if no variant has the impact. */
-static char *peaks_words(const struct fault_matrix *matrix, enum matrix_measure measure)
-{
+    static const char *const meanings[DESIGNS] = {
+        [DESIGN_ACTIVE] = "clients use all replicas at once, and its \"leader\" is just one of them",
+        [DESIGN_PASSIVE_ASYNC] = "a leader confirms a message, and then copies it",
+        [DESIGN_PASSIVE_SYNC] = "a leader confirms a message when all followers have it",
+        [DESIGN_QUORUM] = "a leader confirms a message when a majority has it",
+        [DESIGN_NONE] = "one node has the queue"};
     GString *text = g_string_new(NULL);
-    for (guint variant = 0; variant < matrix->variants; variant++) {
-        double peak = 0;
-        for (guint set = 0; set < matrix->sets; set++)
-            peak = fmax(peak, amount_of(matrix, set, variant, measure));
-        g_autofree char *amount = rounded_words(MEASURE_COUNT, peak);
-        if (peak > 0)
-            g_string_append_printf(text, "%s%s %s", text->len > 0 ? ", " : "", matrix_variant(matrix, variant), amount);
-    }
+    for (enum design design = 0; design < DESIGNS; design++)
+        if (field_member(field(matrix->result, "generated.designs"), design_names[design]) != NULL)
+            g_string_append_printf(text, "%s%s: %s.", text->len > 0 ? " " : "", design_names[design], meanings[design]);
     return g_string_free(text, FALSE);
-}
-
-/* A message that the broker forgot, dropped or never finished matters even if all variants share it. */
-char *matrix_further_words(const struct fault_matrix *matrix)
-{
-    enum { ALWAYS_SHOWN = 4 };
-    static const enum matrix_measure further[] = {MATRIX_FORGOTTEN,  MATRIX_ERASED, MATRIX_DROPPED,
-                                                  MATRIX_UNFINISHED, MATRIX_FAILED, MATRIX_REORDERED,
-                                                  MATRIX_DIVERGENT};
-    GString *text = g_string_new(NULL);
-    for (size_t i = 0; i < G_N_ELEMENTS(further); i++) {
-        g_autofree char *peaks = peaks_words(matrix, further[i]);
-        if (*peaks != '\0' && (i < ALWAYS_SHOWN || variants_differ(matrix, further[i])))
-            g_string_append_printf(text, "%s%s: %s", text->len > 0 ? "; " : "At worst, ", matrix_rows[further[i]].words,
-                                   peaks);
-    }
-    return g_string_free(g_string_append(text, text->len > 0 ? "." : ""), FALSE);
 }

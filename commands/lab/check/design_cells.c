@@ -7,10 +7,11 @@
 
 /* A message can overtake another only while the consumer is busy with a third. */
 const struct harm_row harm_rows[HARM_ROWS] = {
-    [ROW_LOST] = {"lost", "expect={lost: 0}", "messages.lost_total", "2", "1"},
-    [ROW_DUPLICATED] = {"duplicated", "expect={duplicated: 0}", "messages.duplicated", "2", "1"},
-    [ROW_WITHOUT_DEDUPE] = {"without-dedupe", "expect={duplicated: 0}", "messages.duplicated", "2", "1"},
-    [ROW_REORDERED] = {"reordered", "check.properties=[fifo]", "messages.reordered", "3", "3"},
+    [ROW_LOST] = {"lost", "expect={lost: 0}", "messages.lost_total", PROPERTY_DURABILITY, "2", "1"},
+    [ROW_DUPLICATED] = {"duplicated", "expect={duplicated: 0}", "messages.duplicated", PROPERTY_NO_DUPLICATE, "2", "1"},
+    [ROW_WITHOUT_DEDUPE] = {"without-dedupe", "expect={duplicated: 0}", "messages.duplicated", PROPERTY_NO_DUPLICATE,
+                            "2", "1"},
+    [ROW_REORDERED] = {"reordered", "check.properties=[fifo]", "messages.reordered", PROPERTY_FIFO, "3", "3"},
 };
 
 enum search_kind {

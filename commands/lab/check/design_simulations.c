@@ -1,4 +1,4 @@
-/* Tests each "none" of the table of designs with simulations of the standard failures. A search has only a few
+/* Runs the standard failures for each cell of the table of designs that has no counterexample. A search has only a few
  * messages, and cannot inject every fault, so a run with the scenario's load can show a harm that the search has not
  * found. */
 #include "analysis/text/data_files.h"
@@ -79,17 +79,17 @@ static bool failure_accept(void *context, const struct task *task, void *record)
     g_autofree struct failure_run *run = record;
     simulations->events += run->events;
     for (guint row = 0; row < HARM_ROWS; row++)
-        if (run->harmed[row] && cell_has_none(&failure->column->cells[row]))
+        if (run->harmed[row] && cell_needs_simulation(&failure->column->cells[row]))
             harm_note(&failure->column->cells[row], failure->point, task->seed, run->faults);
     return true;
 }
 
 static void cases_add(GArray *cases, struct design_column *column, const GPtrArray *swept)
 {
-    bool has_none = false;
+    bool is_open = false;
     for (guint row = 0; row < HARM_ROWS; row++)
-        has_none |= cell_has_none(&column->cells[row]);
-    for (guint i = 1; has_none && i < swept->len; i++) {
+        is_open |= cell_needs_simulation(&column->cells[row]);
+    for (guint i = 1; is_open && i < swept->len; i++) {
         const struct scenario *variant = swept->pdata[i];
         for (uint32_t at = 0; g_str_equal(variant->variant, column->scenario->variant) && at < variant->point_count;
              at++)

@@ -22,13 +22,25 @@ static bool trace_shows_harm(const struct design_cell *cell, const struct check_
 
 /* ---- the verdict ---- */
 
+static void expectation_judge(GArray *judged, const struct design_column *column, enum property broken)
+{
+    if (!properties_has(properties_expected(column->scenario), broken))
+        return;
+    const char *expectation = expectation_failed_by(column->scenario, broken);
+    judgement_add(judged, OUTCOME_FAILED, NULL,
+                  g_strdup_printf("in %s, %s can break", column->scenario->variant,
+                                  expectation != NULL ? expectation : property_name(broken)));
+}
+
 /* A harm is a result, unless the design's guarantees or the file's expectations exclude it. */
 static void cell_judge(GArray *judged, const struct design_column *column, guint row)
 {
     const struct design_cell *cell = &column->cells[row];
     const struct check_trace *trace = cell_trace(cell);
     const char *design = column->scenario->variant;
-    if (cell->untested != NULL)
+    if (cell->simulated != NULL)
+        expectation_judge(judged, column, harm_rows[row].property);
+    else if (cell->untested != NULL)
         judgement_add(judged, OUTCOME_UNTESTED, NULL, g_strdup_printf("in %s, %s", design, cell->untested));
     if (trace == NULL)
         return;
@@ -39,10 +51,8 @@ static void cell_judge(GArray *judged, const struct design_column *column, guint
         judgement_add(judged, OUTCOME_FAILED, NULL,
                       g_strdup_printf("in %s, %s can break, although the configuration guarantees it", design,
                                       trace_name(trace)));
-    } else if (row != ROW_WITHOUT_DEDUPE && properties_has(properties_expected(column->scenario), trace->property)) {
-        const char *expectation = expectation_failed_by(column->scenario, trace->property);
-        judgement_add(judged, OUTCOME_FAILED, NULL,
-                      g_strdup_printf("in %s, %s can break", design, expectation ? expectation : trace_name(trace)));
+    } else if (row != ROW_WITHOUT_DEDUPE) {
+        expectation_judge(judged, column, trace->property);
     }
 }
 
@@ -117,6 +127,7 @@ static void cell_store(struct json *json, GArray *files, const struct design_col
     } else {
         json_string(json, "outcome", "untested");
         json_string(json, "reason", cell->untested);
+        simulated_json(json, cell);
     }
     json_close(json, '}');
 }

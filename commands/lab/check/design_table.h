@@ -1,7 +1,7 @@
-/* The table of `crashq check --replication`: the fewest faults that harm a message, for each design.
+/* The table of `crashq check --replication`: whether each design can harm a message, and with which faults.
  *
  * A cell takes up to three brief checks, whose only expectation forbids that harm (design_cells.c). If none of them has
- * a counterexample, the cell is compared with simulations (design_simulations.c). */
+ * a counterexample, simulations look for the harm too (design_simulations.c). */
 #ifndef CRASHQ_LAB_CHECK_DESIGN_TABLE_H
 #define CRASHQ_LAB_CHECK_DESIGN_TABLE_H
 
@@ -13,6 +13,7 @@ struct harm_row {
     const char *name;                      /* in result.json, and in the names of folders */
     const char *set;                       /* makes a check fail at this harm */
     const char *measure;                   /* counts it in a run */
+    enum property property;                /* that it breaks */
     const char *messages, *messages_least; /* of each producer, usually and with several faults */
 };
 extern const struct harm_row harm_rows[HARM_ROWS];
@@ -56,6 +57,11 @@ struct design_table {
 static inline bool cell_has_none(const struct design_cell *cell)
 {
     return cell->exists && cell->untested == NULL && cell->failed == NULL;
+}
+
+static inline bool cell_needs_simulation(const struct design_cell *cell)
+{
+    return cell->exists && cell->failed == NULL;
 }
 
 /* design_cells.c */

@@ -10,7 +10,7 @@ static int merge_shards(const struct request *given, const GPtrArray *shards)
     g_ptr_array_add(files, g_build_filename(first->directory, "scenario.yaml", NULL));
     struct request request = {
         .input = {.files = files, .sets = given->input.sets, .only = first->only},
-        .seeds = {.seed = first->seed, .runs = first->runs, .seed_given = true, .runs_given = !first->runs_vary},
+        .seeds = {.seed = first->seed, .runs = first->runs, .seed_given = true, .runs_given = true},
         .jobs = given->jobs,
         .shards = {.merged = shards, .merged_digest = first->digest},
         .output = given->output,

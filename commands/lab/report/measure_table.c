@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
+#include "analysis/report/matrix/report_matrix.h"
 #include "analysis/text/numbers.h"
 #include "commands/lab/report/report.h"
 
@@ -61,19 +62,30 @@ static void blocks_drop(struct report *report, const GArray *scorecards)
     }
 }
 
-static void table_add(struct report *report, const char *directory, const struct results *results, GStrv paths)
+static void table_add(struct report *report, struct drawing *drawing, const struct results *results)
 {
-    g_autoptr(GString) caption = g_string_new("Selected measures. ");
-    struct drawing drawing = {.texts = figure_texts_new(), .measures = paths, .caption = caption};
-    figure_texts_read(drawing.texts, directory);
-    blocks_drop(report, NULL);
-    means_caption(&drawing, results, (const char **)paths, g_strv_length(paths));
-    table_fill(report_table(report, caption->str, ""), &drawing, results);
+    g_autoptr(GString) caption = drawing->caption = g_string_new("Selected measures. ");
+    means_caption(drawing, results, (const char **)drawing->measures, g_strv_length(drawing->measures));
+    table_fill(report_table(report, caption->str, ""), drawing, results);
     report_last(report)->counts_runs = results_seeds(results) > 1;
     if (results_seeds(results) > 1)
         report_add(report, BLOCK_NOTE,
                    "Counts are per run. An interval is left out if its ends are equal, and for a median of fewer "
                    "than 6 runs.");
+}
+
+/* A table of failures keeps its rows and columns, so each measure gets a table of its own. */
+static void tables_add(struct report *report, const char *directory, const struct results *results, GStrv paths)
+{
+    struct drawing drawing = {.texts = figure_texts_new(), .measures = paths};
+    figure_texts_read(drawing.texts, directory);
+    blocks_drop(report, NULL);
+    if (report->matrix == NULL)
+        table_add(report, &drawing, results);
+    for (; report->matrix != NULL && *paths != NULL; paths++) {
+        g_autofree char *name = measure_words(&drawing, *paths);
+        matrix_measure_add(report, results, *paths, name);
+    }
     figure_texts_free(drawing.texts);
 }
 
@@ -94,7 +106,7 @@ int report_keep_measures(struct report *report, const char *directory, const cha
     if (lacking != NULL)
         cli_say(stderr, "crashq: --measure: %s has no values of %s\n", directory, lacking);
     else if (paths != NULL)
-        table_add(report, directory, results, paths);
+        tables_add(report, directory, results, paths);
     results_free(results);
     return paths != NULL && lacking == NULL ? EXIT_HELD : EXIT_USAGE;
 }

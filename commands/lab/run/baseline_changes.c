@@ -91,12 +91,12 @@ static bool key_covers(const char *key, const char *path)
 {
     const char *dot = strrchr(key, '.');
     bool covers = path_is_within(key, path);
-    for (const struct value_spelling *row = value_spellings; dot != NULL && row->key != NULL; row++)
-        for (size_t i = 0; i < G_N_ELEMENTS(row->implies) && g_str_equal(row->key, dot + 1); i++) {
-            const char *implied = row->implies[i].key;
-            g_autofree char *sibling = implied ? g_strdup_printf("%.*s.%s", (int)(dot - key), key, implied) : NULL;
-            covers |= sibling != NULL && path_is_within(sibling, path);
-        }
+    for (const struct value_spelling *row = value_spellings; dot != NULL && row->key != NULL; row++) {
+        if (row->implies.key == NULL || !g_str_equal(row->key, dot + 1))
+            continue;
+        g_autofree char *sibling = g_strdup_printf("%.*s.%s", (int)(dot - key), key, row->implies.key);
+        covers |= path_is_within(sibling, path);
+    }
     return covers;
 }
 

@@ -75,6 +75,12 @@ struct provisional { /* the table that the terminal shows while the runs go on *
     guint messages; /* of the runner, when it was drawn */
 };
 
+struct example_run { /* the run of a table whose jobs the default plot shows */
+    const char *fault_set;
+    const struct run_result *run; /* of one variant. The others have its seed */
+    GString *waits;               /* the text of WAITS_FILE; NULL: there is no example */
+};
+
 struct sweep {
     const char *command, *file; /* as on the command line, for commands that repeat a run */
     const struct request *request;
@@ -89,6 +95,7 @@ struct sweep {
     guint expected;
     struct deciding *deciding; /* NULL: it is a matrix */
     struct provisional provisional;
+    struct example_run example;
     GPtrArray *predictions; /* of a table on a real broker: the simulated twin of each experiment; otherwise NULL */
 };
 
@@ -108,6 +115,8 @@ bool sweep_is_matrix(const struct scenario *base);
 /* False: no fault set can run with any of these variants; an error was printed. */
 bool matrix_is_possible(const struct scenario *base, const GPtrArray *variants);
 void matrix_json(struct json *json, const struct sweep *sweep);
+/* Seeks the cause of the longest wait in each row. The experiments must have their trials. */
+void matrix_explain(const struct sweep *sweep);
 /* The status, or UNSURE if it is PASS although a design or a fault set could not run. */
 int status_with_skipped(int status, const struct scenario *base, const GPtrArray *variants);
 
@@ -128,12 +137,17 @@ bool real_cells_all_failed(const GPtrArray *experiments);
 /* Sets sweep->predictions if one of `points` is real. False: it was interrupted. */
 bool predictions_run(struct sweep *sweep, const GPtrArray *points);
 
-/* ---- matrix_rounds.c ---- */
+/* ---- matrix_example.c ---- */
 
-/* Whether its cells can have different numbers of seeds. */
-bool sweep_chooses_seeds(const struct sweep *sweep);
-/* For resume_run(). Its function is NULL if the sweep runs like any other. */
-struct seed_chooser matrix_chooser(struct sweep *sweep);
+/* Reruns one seed of the main failure, and sets sweep->example. A real broker or a single row has none. */
+void example_run(struct sweep *sweep);
+/* Writes the member `example` of the matrix, if it has one. */
+void example_json(struct json *json, const struct sweep *sweep);
+
+/* ---- matrix_provisional.c ---- */
+
+/* For resume_run(). Its function is NULL if nobody watches a table. */
+struct round_watcher provisional_watcher(struct sweep *sweep);
 void provisional_erase(struct sweep *sweep);
 
 /* ---- print_result.c: prints and stores the result ---- */
@@ -143,10 +157,10 @@ bool run_verdict_print(const struct experiment *experiment, const struct request
 /* Each function prints result.json itself if the request has --json. */
 void run_result_print(const struct experiment *experiment, const struct request *request, const char *file,
                       const char *directory, bool verdict_shown);
-/* Of a comparison or a sweep. `command` and `file` are as on the command line. */
+/* Of a comparison or a sweep, unless it has --measure. `command` and `file` are as on the command line. */
 void study_result_print(const char *json, const char *command, const struct request *request, const char *file,
                         guint64 seed, const char *directory);
-/* Calls result_write(), and names the directory. Returns the exit status. */
+/* Calls result_write(), prints the table of --measure, and names the directory. Returns the exit status. */
 int files_store(const struct request *request, const char *directory, const struct result_file *files, size_t count,
                 const GPtrArray *recordings);
 

@@ -122,14 +122,29 @@ struct interval cell_interval(const struct cell *cell, const struct cell *other,
     g_autoptr(GArray) known = g_array_new(FALSE, FALSE, sizeof(struct measure));
     for (guint i = 0; i < cell->values[id]->len; i++) {
         struct measure value = g_array_index(cell->values[id], struct measure, i);
-        if (other != NULL && i < other->values[id]->len)
+        if (other != NULL)
             value = measure_less(value, g_array_index(other->values[id], struct measure, i));
-        else if (other != NULL && id != MATRIX_LOST) /* a cell has fewer seeds only if it cannot lose a message */
-            break;
         if (!isnan(value.value))
             g_array_append_val(known, value);
     }
     return comparison_interval_within(matrix_rows[id].path, known, ret_p_value);
+}
+
+const struct run_result *cell_typical_run(const struct cell *cell, enum matrix_measure id)
+{
+    double mean = cell_interval(cell, NULL, id, NULL).centre;
+    const struct measure *values = (const struct measure *)(void *)cell->values[id]->data;
+    guint nearest = 0;
+    for (guint i = 1; i < cell->values[id]->len; i++)
+        if (fabs(values[i].value - mean) < fabs(values[nearest].value - mean))
+            nearest = i;
+    return cell->experiment->results->pdata[nearest];
+}
+
+double calm_amount(const struct cells *cells, guint variant, enum matrix_measure id)
+{
+    const struct cell *calm = cells->calm < cells->sets ? cell_at(cells, cells->calm, variant) : NULL;
+    return calm != NULL && calm->experiment != NULL ? fmax(cell_interval(calm, NULL, id, NULL).centre, 0) : 0;
 }
 
 double blamed_amount(const struct cells *cells, guint set, guint variant, enum matrix_measure id)
@@ -137,7 +152,7 @@ double blamed_amount(const struct cells *cells, guint set, guint variant, enum m
     const struct cell *cell = cell_at(cells, set, variant);
     const struct cell *calm = cells->calm < cells->sets ? cell_at(cells, cells->calm, variant) : cell;
     double amount = cell_interval(cell, NULL, id, NULL).centre;
-    double usual = calm != cell && calm->experiment != NULL ? cell_interval(calm, NULL, id, NULL).centre : 0;
+    double usual = calm != cell ? calm_amount(cells, variant, id) : 0;
     if (matrix_rows[id].unit == MEASURE_COUNT && usual > 0) /* the rows can differ in length */
         usual *= estimate_interval(cell->experiment, "messages.attempted").centre /
                  estimate_interval(calm->experiment, "messages.attempted").centre;
@@ -148,26 +163,12 @@ double blamed_amount(const struct cells *cells, guint set, guint variant, enum m
     return matrix_rows[id].unit == MEASURE_SECONDS ? amount : fmax(amount - usual, 0);
 }
 
-/* Whether --replication has added a `dedupe` to the consumers in `other`, but not in `cell`. It also removes the
- * duplicates of a failover, so the replication does not deserve the credit. */
-static bool has_dedupe_advantage(const struct cells *cells, const struct cell *other, const struct cell *cell)
+/* Costs are compared only without faults. */
+static bool pair_is_ranked(const struct cells *cells, guint set, const struct cell *cell, const struct cell *other,
+                           enum matrix_measure id)
 {
-    const struct scenario *favoured = other->experiment->scenario, *own = cell->experiment->scenario;
-    bool advantage = false;
-    for (uint32_t i = 0; i < MIN(own->consumer_count, favoured->consumer_count); i++)
-        advantage |= (favoured->consumers[i].dedupe_window > 0 && own->consumers[i].dedupe_window == 0) ||
-                     (favoured->consumers[i].store.shared && !own->consumers[i].store.shared);
-    return advantage && tree_count(tree_get(tree_get(cells->source, "generated"), "designs")) > 0;
-}
-
-bool pair_is_ranked(const struct cells *cells, guint set, const struct cell *cell, const struct cell *other,
-                    enum matrix_measure id)
-{
-    if (cell->untested != NULL || other->untested != NULL)
-        return false;
-    if (id == MATRIX_DUPLICATED)
-        return !has_dedupe_advantage(cells, other, cell);
-    return id < MATRIX_IMPACTS || id == MATRIX_AVAILABILITY || id == MATRIX_SLOWEST || set == cells->calm;
+    bool is_impact = id < MATRIX_IMPACTS || id == MATRIX_AVAILABILITY || id == MATRIX_SLOWEST || id >= MATRIX_WAIT;
+    return cell->untested == NULL && other->untested == NULL && (is_impact || set == cells->calm);
 }
 
 /* Tests each pair in each row, and corrects for their number. */

@@ -1,5 +1,5 @@
-/* The cells of a table of failures, with their values by seed. Each cell ran with the first seeds of one sequence, so
- * cells are compared seed by seed: with the same variant without faults, and with the others in their row. */
+/* The cells of a table of failures, with their values by seed. All cells ran with the same seeds, so they
+ * are compared seed by seed: with the same variant without faults, and with the others in their row. */
 #ifndef CRASHQ_RUN_MATRIX_CELLS_H
 #define CRASHQ_RUN_MATRIX_CELLS_H
 
@@ -37,11 +37,12 @@ struct measure run_score(const struct cell *cell, const struct run_result *run, 
 /* Of the cell's values, or with `other`, of their differences. Seeds without a value are left out. */
 struct interval cell_interval(const struct cell *cell, const struct cell *other, enum matrix_measure id,
                               double *ret_p_value);
+/* The run whose value is nearest to the mean. */
+const struct run_result *cell_typical_run(const struct cell *cell, enum matrix_measure id);
+/* The mean of a variant without faults; 0: it has none. */
+double calm_amount(const struct cells *cells, guint variant, enum matrix_measure id);
 /* The impact that the faults have added. Every loss counts, and a longer stop counts with its whole length. */
 double blamed_amount(const struct cells *cells, guint set, guint variant, enum matrix_measure id);
-/* Whether the two are compared in this measure. Costs are compared only without faults. */
-bool pair_is_ranked(const struct cells *cells, guint set, const struct cell *cell, const struct cell *other,
-                    enum matrix_measure id);
 /* `other` is a variant in the cell's row. */
 bool is_significantly_worse(const struct cells *cells, const struct cell *cell, guint other, enum matrix_measure id);
 
@@ -56,10 +57,5 @@ void cell_prediction_json(struct json *json, const struct sweep *sweep, const st
                           struct agreement *agreement);
 /* Writes the member `agreement` of a table that has predictions. */
 void agreement_json(struct json *json, const struct sweep *sweep, struct agreement agreement);
-
-/* ---- matrix_seeds.c ---- */
-
-/* Marks the experiments whose further seeds, up to `runs`, could change what the table says. */
-void cells_find_open(const struct cells *cells, guint64 runs, bool *ret_open);
 
 #endif

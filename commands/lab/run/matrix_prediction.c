@@ -1,5 +1,5 @@
-/* Simulates each cell of a table that runs on a real broker, and compares the four numbers that a cell shows. The
- * simulator gets the cell's own scenario, so --broker none reproduces the prediction. */
+/* Simulates each cell of a table that runs on a real broker, and compares their loss, duplicates, availability and
+ * latency. The simulator gets the cell's own scenario, so --broker none reproduces the prediction. */
 #include <math.h>
 
 #include "analysis/measures/prediction_agreement.h"
@@ -111,14 +111,18 @@ static void prediction_json(struct json *json, const struct cell *real, const st
     bool is_compared = real->untested == NULL, agrees = true;
     json_open(json, "prediction", '{');
     json_unsigned(json, "runs", simulated->experiment->results->len);
-    for (size_t i = 0; i < MATRIX_SHOWN; i++) {
-        enum matrix_measure id = matrix_shown[i];
+    for (size_t i = 0; i < MATRIX_SCORES; i++) {
+        enum matrix_measure id = matrix_scores[i];
         json_open(json, matrix_rows[id].key, '{');
         estimate_json(json, "estimate", &simulated->card.scores[matrix_score_row(&simulated->card, id)].value);
         if (is_compared)
             agrees &= measure_compare(json, real, simulated, id);
         json_close(json, '}');
     }
+    struct interval wait = cell_interval(simulated, NULL, MATRIX_WAIT, NULL);
+    json_open(json, matrix_rows[MATRIX_WAIT].key, '{');
+    estimate_json(json, "estimate", &wait);
+    json_close(json, '}');
     if (is_compared)
         json_bool(json, "agrees", agrees);
     json_close(json, '}');

@@ -3,6 +3,7 @@
 #include "commands/lab/run/internal.h"
 
 #include "analysis/report/report.h"
+#include "commands/lab/report/report.h"
 #include "commands/study/trace/trace.h"
 #include "models/base/units.h"
 
@@ -66,9 +67,9 @@ void run_result_print(const struct experiment *experiment, const struct request 
     }
     g_autofree char *repeat = run_repeat_line(experiment, request, file);
     /* Each trace takes a rerun, and only --verbose prints it. */
-    const struct replayer *replayer = request->output.verbose ? &failure_replayer : NULL;
+    const struct replayer *tracer = request->output.verbose ? &failure_replayer : NULL;
     struct report *report = report_of_json(json, (struct page_wishes){.verbose = request->output.verbose,
-                                                                      .replayer = replayer,
+                                                                      .replayer = tracer,
                                                                       .scenario = experiment->scenario,
                                                                       .repeat = repeat,
                                                                       .directory = directory});
@@ -85,6 +86,8 @@ void study_result_print(const char *json, const char *command, const struct requ
         cli_print(json);
         return;
     }
+    if (request->output.measure != NULL) /* see files_store() */
+        return;
     g_autofree char *repeat = request_command_line(command, request, file, seed);
     g_autofree char *stored = g_build_filename(directory, "scenario.yaml", NULL);
     const struct input_options *input = &request->input;
@@ -96,12 +99,25 @@ void study_result_print(const char *json, const char *command, const struct requ
     report_print(report_of_json(json, wishes));
 }
 
+/* The measures outside the scorecard are only in runs.csv, so this table comes from the stored result. */
+static int measures_print(const struct request *request, const char *directory)
+{
+    int status;
+    struct report *report = report_read(directory, (struct page_wishes){.verbose = request->output.verbose}, &status);
+    if (report != NULL && (status = report_keep_measures(report, directory, request->output.measure)) == EXIT_HELD)
+        report_print(g_steal_pointer(&report));
+    g_clear_pointer(&report, report_free);
+    return status;
+}
+
 int files_store(const struct request *request, const char *directory, const struct result_file *files, size_t count,
                 const GPtrArray *recordings)
 {
     if (!result_write(&request->output, directory, files, count, recordings))
         return EXIT_IO;
-    if (!request->output.json)
-        cli_print_line("written  %s", directory);
-    return EXIT_HELD;
+    if (request->output.json)
+        return EXIT_HELD;
+    int status = request->output.measure != NULL ? measures_print(request, directory) : EXIT_HELD;
+    cli_print_line("written  %s", directory);
+    return status;
 }

@@ -146,7 +146,7 @@ char *sweep_json(const struct sweep *sweep, int status)
     const struct experiment *first = sweep->experiments->pdata[0];
     struct json json = json_result(RESULT_SWEEP, sweep->base->name);
     json_unsigned(&json, "seed", sweep->seed);
-    json_unsigned(&json, "runs", experiments_seeds(sweep->experiments)); /* a cell of a matrix can have fewer */
+    json_unsigned(&json, "runs", experiments_seeds(sweep->experiments));
     json_unsigned(&json, "asked", first->asked);
     json_string(&json, "verdict", status_verdict(status));
     json_number(&json, "confidence", REPORT_CONFIDENCE);

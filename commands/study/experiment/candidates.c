@@ -180,27 +180,32 @@ static void worst_json(struct json *json, const struct candidate *candidate)
     json_close(json, '}');
 }
 
-/* The worst of the numbers that its cells show. */
+/* The worst means of its cells. */
 static void shown_json(struct json *json, const struct candidate *candidate)
 {
-    struct interval worst[MATRIX_SHOWN];
-    for (size_t at = 0; at < MATRIX_SHOWN; at++)
+    struct interval worst[MATRIX_SCORES], longest_wait = {.centre = NAN};
+    for (size_t at = 0; at < MATRIX_SCORES; at++)
         worst[at] = (struct interval){.centre = NAN};
     for (uint32_t i = 0; i < candidate->variant->point_count; i++) {
         if (candidate->cells[i]->results->len == 0)
             continue;
         struct scorecard card = experiment_scorecard(candidate->cells[i]);
         scorecard_until_success(&card);
-        for (size_t at = 0; at < MATRIX_SHOWN; at++) {
-            struct interval value = card.scores[matrix_score_row(&card, matrix_shown[at])].value;
-            double excess = (value.centre - worst[at].centre) * (matrix_shown[at] == MATRIX_AVAILABILITY ? -1 : 1);
+        struct interval wait = estimate_interval(candidate->cells[i], matrix_rows[MATRIX_WAIT].path);
+        if (isnan(longest_wait.centre) || wait.centre > longest_wait.centre)
+            longest_wait = wait;
+        for (size_t at = 0; at < MATRIX_SCORES; at++) {
+            struct interval value = card.scores[matrix_score_row(&card, matrix_scores[at])].value;
+            double excess = (value.centre - worst[at].centre) * (matrix_scores[at] == MATRIX_AVAILABILITY ? -1 : 1);
             if (isnan(worst[at].centre) || excess > 0)
                 worst[at] = value;
         }
     }
-    for (size_t at = 0; at < MATRIX_SHOWN; at++)
+    for (size_t at = 0; at < MATRIX_SCORES; at++)
         if (!isnan(worst[at].centre))
-            estimate_json(json, matrix_rows[matrix_shown[at]].key, &worst[at]);
+            estimate_json(json, matrix_rows[matrix_scores[at]].key, &worst[at]);
+    if (!isnan(longest_wait.centre))
+        estimate_json(json, matrix_rows[MATRIX_WAIT].key, &longest_wait);
 }
 
 static void candidate_json(struct json *json, const struct candidate *candidate, const struct candidate *best)

@@ -115,17 +115,15 @@ GPtrArray *experiments_run(const GPtrArray *scenarios, guint64 seed, guint64 run
  * measures in `expect` are narrow enough in all scenarios, or --runs is reached. */
 GPtrArray *experiments_run_precisely(const GPtrArray *scenarios, guint64 seed, const struct seed_options *options,
                                      struct runner *runner);
-/* For a command that gives its experiments different numbers of seeds, in rounds. Before each round, `choose` gets the
- * experiments with their judged results so far. It raises entries of `wanted`, which are their present numbers, and
- * returns the most runs that can follow this round. */
-struct seed_chooser {
-    guint64 (*choose)(void *context, GPtrArray *experiments, guint64 *wanted);
+/* For a command that shows provisional results. `show` gets the judged experiments after each round but the last. */
+struct round_watcher {
+    void (*show)(void *context, GPtrArray *experiments);
     void *context;
 };
-/* The same as experiments_run_precisely() with at most `runs` seeds. It ends when `choose` raises nothing. */
-GPtrArray *experiments_run_chosen(const GPtrArray *scenarios, guint64 seed, guint64 runs, struct seed_chooser chooser,
-                                  struct runner *runner);
-/* The most results that one of them has. */
+/* The same as experiments_run_precisely() with `runs` seeds, in rounds. */
+GPtrArray *experiments_run_watched(const GPtrArray *scenarios, guint64 seed, guint64 runs, struct round_watcher watcher,
+                                   struct runner *runner);
+/* The number of results that each one has. */
 guint64 experiments_seeds(const GPtrArray *experiments);
 /* Runs and writes only the shard that --shard names. Returns the exit status. */
 int experiments_shard(const GPtrArray *scenarios, const struct study *study, const char *directory);

@@ -2,6 +2,7 @@
 #ifndef CRASHQ_RUNS_SINGLE_RUN_H
 #define CRASHQ_RUNS_SINGLE_RUN_H
 
+#include "analysis/jobs/jobs.h"
 #include "commands/study/runs/runs.h"
 
 struct run_detail {
@@ -11,7 +12,8 @@ struct run_detail {
     struct step_sorts *sorts;
     _Atomic gint64 *underway;
     action_watcher *applied;
-    void *context;
+    job_visitor *job_ended;
+    void *context; /* of these two */
 };
 
 /* A real run has no bound of events, except that none is made for 0. */

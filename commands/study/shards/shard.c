@@ -49,8 +49,6 @@ char *shard_json(const struct shard *shard)
     }
     json_unsigned(&json, "seed", shard->seed);
     json_unsigned(&json, "runs", shard->runs);
-    if (shard->runs_vary)
-        json_bool(&json, "runs_vary", true);
     json_unsigned(&json, "shard", shard->number);
     json_unsigned(&json, "shards", shard->count);
     json_close(&json, '}');
@@ -88,7 +86,6 @@ static const char *fields_take(struct shard *shard, struct json_object *tree)
         if (*texts[i].member == NULL)
             return texts[i].key;
     }
-    shard->runs_vary = field_is(tree, "runs_vary", "true");
     shard->only = g_strdup(field_text_or_null(tree, "only"));
     if (stored_json_format(tree) == 0)
         return "schema";

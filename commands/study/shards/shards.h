@@ -17,7 +17,6 @@ struct shard {
     char *command, *only;  /* `only` can be NULL */
     char **words;          /* see struct study; can be NULL */
     guint64 seed, runs;    /* of the whole study */
-    bool runs_vary;        /* see struct study */
     guint64 number, count; /* --shard NUMBER/COUNT */
 };
 
@@ -51,7 +50,6 @@ struct study {
      * studies can have `options` too, which begin with a space. */
     bool of_program;
     const char *options, *program;
-    bool runs_vary; /* the command uses only the runs that it needs, as without --runs */
 };
 
 /* Whether --shard, --on and --shards suit the other options. `conflict`: why one of the command's own options excludes

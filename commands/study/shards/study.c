@@ -110,7 +110,6 @@ static struct description description_new(const struct study *study, guint numbe
                                    .seed = study->seed,
                                    .words = study->words,
                                    .runs = study->runs != 0 ? study->runs : study->seeds,
-                                   .runs_vary = study->runs_vary,
                                    .number = number,
                                    .count = request->shards.slurm ? request->shards.tasks : request->shards.of});
     return description;

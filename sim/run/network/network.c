@@ -135,6 +135,24 @@ static int64_t latency_changed_ns(int64_t latency_ns, const struct scenario_chan
     return change->given ? ns_later(variate_at(&change->by, bits), change->adds ? latency_ns : 0) : latency_ns;
 }
 
+static int64_t steadily_changed_ns(int64_t latency_ns, const struct scenario_fault *fault)
+{
+    if (fault->loss_ppm > 0 || (fault->latency.given && fault->latency.by.kind != VARIATE_CONSTANT))
+        return NS_NEVER;
+    return latency_changed_ns(latency_ns, &fault->latency, 0);
+}
+
+int64_t network_steady_latency_ns(const struct simulator *sim, const struct lane *lane)
+{
+    int64_t latency_ns = variate_at(lane_distance(sim, lane), UINT64_MAX);
+    const struct scenario_fault *fault = lane_degraded(sim, lane);
+    if (fault != NULL)
+        latency_ns = steadily_changed_ns(latency_ns, fault);
+    for (uint64_t cursor = 0; latency_ns != NS_NEVER && (fault = lane_next_impairment(sim, lane, &cursor)) != NULL;)
+        latency_ns = steadily_changed_ns(latency_ns, fault);
+    return latency_ns;
+}
+
 /* A `degrade` comes first, because it can replace the latency. Each `delay` has its own random numbers. */
 NOT_INLINED
 static int64_t lane_slowed_ns(const struct simulator *sim, const struct lane *lane, int64_t latency_ns,

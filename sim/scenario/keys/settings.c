@@ -99,3 +99,11 @@ int64_t durations_longest_ns(const char *text)
     g_free(durations_scaled(text, 1, &longest_ns));
     return longest_ns;
 }
+
+bool key_is_timeout(const struct key *key)
+{
+    static const char *const waits[] = {
+        "alpha",   "acceptable-pause",    "poll",         "on-suspect",      "on-disconnect",
+        "backoff", "controller-failover", "resend-after", "fall-back-after", NULL};
+    return g_str_has_suffix(key->name, "timeout") || g_strv_contains(waits, key->name);
+}

@@ -23,5 +23,7 @@ char *setting_value(const struct setting *setting);
  * shorter. *ret_longest_ns is the longest one before that; 0: there is none. Free it with g_free(). */
 char *durations_scaled(const char *text, double factor, int64_t *ret_longest_ns);
 int64_t durations_longest_ns(const char *text);
+/* Whether the key sets how long a node or a client waits before it acts. */
+bool key_is_timeout(const struct key *key);
 
 #endif

@@ -28,30 +28,59 @@ static void default_put(struct tree_node *map, const char *key, const char *text
         tree_put(map, key, tree_text(text, (struct place){0}));
 }
 
-static int64_t service_mean_ns(const struct loading *loading, const struct tree_node *consumer)
+/* The times that a worker's claim must outlast. An invalid value counts as 0, and the loader reports it later. */
+struct claim_needs {
+    int64_t mean_job_ns, longest_job_ns;
+    int64_t detection_ns; /* of a silent worker, whose job the other designs give to another worker after this time */
+};
+
+static struct claim_needs claim_needs_read(const struct loading *loading, const struct tree_node *root,
+                                           const struct tree_node *consumer)
 {
+    const uint64_t one_in_a_million = UINT64_MAX - UINT64_MAX / 1'000'000;
     const struct tree_node *written = tree_get(consumer, "service");
+    const struct tree_node *detector = tree_get(tree_get(root, "cluster"), "client-detector");
     struct loading quiet = {.directory = loading->directory};
     problems_init(&quiet.problems, loading->problems.file);
     scenario_begin(&quiet, NULL);
+    struct claim_needs needs = {.detection_ns = NS_NEVER};
     struct variate service;
-    bool valid = written != NULL && bind_distribution(&quiet, written, "service", &service);
-    int64_t mean_ns = valid ? variate_mean(&service) : 0;
+    if (written != NULL && bind_distribution(&quiet, written, "service", &service)) {
+        needs.mean_job_ns = variate_mean(&service);
+        needs.longest_job_ns = variate_at(&service, one_in_a_million);
+    }
+    bind_fields(&quiet, IN_CLIENT_DETECTOR, detector, &quiet.scenario->client_detector);
+    if (!problems_any(&quiet.problems) && detector_watches(&quiet.scenario->client_detector))
+        needs.detection_ns = detector_slowest_ns(&quiet.scenario->client_detector);
     scenario_end(&quiet);
     scenario_free(quiet.scenario);
     problems_clear(&quiet.problems);
-    return mean_ns;
+    return needs;
 }
 
-/* If a claim expired during its job, another worker would process its own copy of the message. */
-static void claim_timeout_fill(struct tree_node *dedupe, int64_t job_ns)
+/* Whether a job can take longer than its `service` says. */
+static bool job_time_is_open(const struct tree_node *root, const struct tree_node *consumer)
+{
+    bool is_open = tree_get(consumer, "calls") != NULL || tree_get(consumer, "publish-to") != NULL;
+    const struct tree_node *producer;
+    for (guint i = 0; (producer = tree_entry(root, "producers", i)) != NULL; i++)
+        is_open |= tree_get(producer, "job") != NULL;
+    return is_open;
+}
+
+/* If a claim expired during its job, another worker would process its own copy of the message. But the job of a dead
+ * worker waits until its claim expires, so rare and unknown times raise the timeout only up to the key's default. */
+static void claim_timeout_fill(const struct loading *loading, const struct tree_node *root, struct tree_node *consumer)
 {
     const struct key *key = key_find(IN_DEDUPE, "claim-timeout");
-    int64_t usual_ns = 0, needed_ns = JOBS_PER_CLAIM * MIN(job_ns, (int64_t)key->max / JOBS_PER_CLAIM);
-    g_free(value_duration(key->fallback, &usual_ns));
-    g_autofree char *timeout = duration_text(needed_ns / NS_PER_S * NS_PER_S);
-    if (needed_ns > usual_ns)
-        default_put(dedupe, key->name, timeout);
+    struct claim_needs needs = claim_needs_read(loading, root, consumer);
+    int64_t ns = 0;
+    g_free(value_duration(key->fallback, &ns));
+    if (!job_time_is_open(root, consumer))
+        ns = MIN(ns, MAX(needs.detection_ns, needs.longest_job_ns));
+    ns = MAX(ns, JOBS_PER_CLAIM * MIN(needs.mean_job_ns, (int64_t)key->max / JOBS_PER_CLAIM));
+    g_autofree char *timeout = duration_text((ns + NS_PER_MS - 1) / NS_PER_MS * NS_PER_MS);
+    default_put(tree_get(consumer, "dedupe"), key->name, timeout);
 }
 
 /* Only the simulator has a shared store. Workers that share one finish messages out of order, which rules out batched
@@ -71,13 +100,12 @@ static void dedupe_fill(const struct loading *loading, const struct tree_node *r
         tree_put(consumer, "dedupe", tree_collection(TREE_MAP, (struct place){0}));
     struct tree_node *dedupe = tree_get(consumer, "dedupe");
     bool has_rivals = shares_queue || count_under(consumer, "count", 1) > 1 || tree_get(consumer, "autoscale") != NULL;
-    bool is_decided = tree_get(dedupe, "shared") != NULL || count_under(dedupe, "window", 1) == 0;
-    if (dedupe->kind != TREE_MAP || !has_rivals || is_decided)
+    if (dedupe->kind != TREE_MAP || count_under(dedupe, "window", 1) == 0)
         return;
-    bool shared = can_share_store(loading, root, consumer);
-    default_put(dedupe, "shared", shared ? "true" : "false");
-    if (shared)
-        claim_timeout_fill(dedupe, service_mean_ns(loading, consumer));
+    if (has_rivals)
+        default_put(dedupe, "shared", can_share_store(loading, root, consumer) ? "true" : "false");
+    if (g_str_equal(stored_tree_text(dedupe, "shared"), "true"))
+        claim_timeout_fill(loading, root, consumer);
 }
 
 /* The name of each active queue that has consumers -> the number of their groups. */

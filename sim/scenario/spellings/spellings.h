@@ -27,8 +27,8 @@ struct value_spelling {
     const char *guess;    /* a regular expression for the whole value */
     const char *standard; /* can refer to its groups. NULL: an empty mapping */
     struct {
-        const char *key, *value, *inner;
-    } implies[2];      /* defaults for other keys of the same mapping */
+        const char *key, *value;
+    } implies;         /* a default for another key of the same mapping */
     const char *inner; /* the standard value is a mapping with this key */
 };
 extern const struct value_spelling value_spellings[]; /* ends with a NULL key */

@@ -12,9 +12,8 @@ const struct value_spelling value_spellings[] = {
     {IN_CLUSTER, "partition-handling", "pause_minority", .standard = "pause-minority"},
     {IN_QUEUE, "replication", "raft", .standard = "quorum"},
     {IN_QUEUE, "replication", "classic", .standard = "none"},
-    {IN_QUEUE, "replication", "passive-sync|mirrored", "passive", .implies = {{"confirm-after", .value = "all"}}},
-    {IN_QUEUE, "replication", "passive-async", "passive",
-     .implies = {{"confirm-after", .value = "primary"}, {"ship", "100ms", "every"}}},
+    {IN_QUEUE, "replication", "passive-sync|mirrored", "passive", .implies = {"confirm-after", "all"}},
+    {IN_QUEUE, "replication", "passive-async", "passive", .implies = {"confirm-after", "primary"}},
     {IN_QUEUE, "confirm-after", "leader", .standard = "primary"},
     {IN_QUEUE, "dispatch", "round_robin", .standard = "round-robin"},
     {IN_QUEUE, "dispatch", "least_loaded", .standard = "least-loaded"},
@@ -69,9 +68,8 @@ static bool row_resolve(const struct value_spelling *row, struct tree_node *map,
     struct place at = value->at;
     g_autofree char *standard = row->standard ? g_match_info_expand_references(match, row->standard, NULL) : NULL;
     tree_put(map, row->key, value_new(standard, row->inner, at));
-    for (size_t i = 0; i < G_N_ELEMENTS(row->implies) && row->implies[i].key; i++)
-        if (!tree_get(map, row->implies[i].key))
-            tree_put(map, row->implies[i].key, value_new(row->implies[i].value, row->implies[i].inner, at));
+    if (row->implies.key && !tree_get(map, row->implies.key))
+        tree_put(map, row->implies.key, tree_text(row->implies.value, at));
     return true;
 }
 

@@ -134,15 +134,10 @@ static struct tree_node *design_overlay(const struct generator *generator, enum 
     struct tree_node *switched = scenario_switched(generator, design_names[design]);
     struct tree_node *overlay = tree_collection(TREE_MAP, (struct place){0});
     const struct tree_node *queues = tree_get(switched, "queues");
-    bool is_real =
-        !g_strv_contains((const char *[]){"", "none", NULL}, stored_tree_text(tree_get(switched, "broker"), "name"));
     for (guint i = 0; i < tree_count(queues); i++) {
         struct tree_node *queue = tree_value_at(queues, i);
         struct tree_node *own = tree_open(tree_open(overlay, "queues"), tree_name_at(queues, i));
-        bool has_own_ship = tree_get(queue, "ship") != NULL;
         spelled_map_resolve(IN_QUEUE, queue);
-        if (is_real && !has_own_ship) /* passive-async implies an interval, but real followers fetch at once */
-            tree_remove(queue, "ship");
         tree_put(own, "replication", tree_take(queue, "replication")); /* it comes first in the description */
         for (guint at = 0; at < tree_count(queue); at++)
             if (key_moves(tree_name_at(queue, at)))

@@ -204,7 +204,8 @@ int64_t shape_session_end_min_ns(const struct world_shape *shape)
 
 #define RECOVERY_LEAST_NS (4 * NS_PER_S) /* enough for a dozen elections and connection attempts */
 #define RECOVERY_ELECTIONS 4             /* that follow each other without a result */
-#define RECOVERY_STEPS 10                /* messages, fsyncs and similar steps that follow each other */
+#define RECOVERY_DOUBLING_LATENCIES 20
+#define RECOVERY_STEPS 10 /* messages, fsyncs and similar steps that follow each other */
 #define LOST_IN_A_ROW_PER_BILLION 1
 
 /* The longest time that one packet spends on retransmissions (200 ms, 400 ms, ...), ignoring cases of less than one in
@@ -224,15 +225,19 @@ static int64_t retransmissions_ns(uint32_t loss_ppm)
 
 static int64_t slowest_queue_ns(const struct scenario *scenario)
 {
-    int64_t slowest_ns = 0;
+    int64_t slowest_ns = 0, latency_ns = scenario_latency_ns(scenario, UINT64_MAX / 2);
     for (uint32_t queue = 0; queue < scenario_queue_total(scenario); queue++) {
         const struct scenario_queue *it = &scenario->queues[queue];
         int64_t fsync_ns = fsync_before_confirm(it->fsync) ? it->fsync_interval_ns : 0;
         int64_t ns = ns_later(ns_later(fsync_ns, it->ship_delay_ns), 2 * it->ship_every_ns);
         if (it->replication == REPLICATION_PASSIVE)
             ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_disconnect, UINT64_MAX));
+        if (it->replication == REPLICATION_PASSIVE) /* its election timer doubles until it outlasts a round trip */
+            ns = ns_later(ns, RECOVERY_DOUBLING_LATENCIES * (latency_ns < NS_PER_S ? latency_ns : NS_PER_S));
         if (it->replication == REPLICATION_PASSIVE && scenario_uses_on_suspect(scenario))
             ns = ns_later(ns, variate_at(&it->on_suspect, UINT64_MAX));
+        if (it->backs_off) /* one doubled wait may be left over from the faults */
+            ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_disconnect, UINT64_MAX));
         if (it->patient)
             ns = ns_later(ns, RECOVERY_ELECTIONS * variate_at(&it->on_suspect, UINT64_MAX));
         ns = ns_later(ns, variate_at(&it->timeout, UINT64_MAX));

@@ -365,6 +365,19 @@ static const struct theme_range farewells[] = {
     {0},
 };
 
+/* A round trip outlasts the first wait for an election. */
+static const struct theme_range long_distances[] = {
+    {IN_SCENARIO, "model", "-"},
+    {IN_SCENARIO, "faults", "0"},
+    {IN_CLUSTER, "nodes", "3*3|4"},
+    {IN_CLUSTER, "fencing", "-"},
+    {IN_DETECTOR, "timeout", "<1500..2500>ms"},
+    {IN_NETWORK, "latency", "<100..300>ms"},
+    {IN_QUEUE, "replication", "passive"},
+    {IN_QUEUE, "election", "3*-|{}"},
+    {0},
+};
+
 /* Without faults a queue promises most: order, and no loss even with automatic acknowledgements. */
 static const struct theme_range fair_weather[] = {
     {IN_SCENARIO, "model", "-"},
@@ -558,6 +571,7 @@ static const struct theme themes[] = {
     {1, merging_groups, .storms = {{"kill|pause|-", "consumer <member>"}}, .common = plain_log},
     {2, lone_stages, .storms = {{"3*disconnect|kill", "consumer <consumer>"}}, .common = contested_claims},
     {5, lasting_cuts, .storms = {{"bursts", NULL}}},
+    {.weight = 2, .ranges = long_distances, .common = farewells},
     {0},
 };
 

@@ -23,11 +23,6 @@
 #define OFF "0s"
 enum { WAITS_MAX = 6 }; /* an outage that is this many times as long as a wait has another reason */
 
-/* In addition to the keys whose names end with "timeout". */
-static const char *const waits[] = {
-    "alpha",   "acceptable-pause",    "poll",         "on-suspect",      "on-disconnect",
-    "backoff", "controller-failover", "resend-after", "fall-back-after", NULL};
-
 struct suspect {
     const struct setting *first;
     GPtrArray *paths; /* char*: groups of clients with the same value change together */
@@ -129,7 +124,7 @@ static void suspects_find(struct search *search, const GArray *settings)
         if (one->node == NULL || one->node->kind != TREE_TEXT)
             continue;
         bool beats = g_str_equal(name, one->key->place == IN_DETECTOR ? "timeout" : "heartbeat-interval");
-        bool waiting = g_str_has_suffix(name, "timeout") || g_strv_contains(waits, name);
+        bool waiting = key_is_timeout(one->key);
         if (!(beats || waiting) || !is_involved(search, one))
             continue;
         g_autofree char *faster = durations_scaled(one->node->text, 0.1, &(int64_t){0});

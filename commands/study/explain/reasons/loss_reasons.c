@@ -7,6 +7,7 @@
 #include "analysis/text/loss_gaps.h"
 #include "commands/study/explain/reasons/queue_run.h"
 #include "sim/world/models.h"
+#include "sim/world/shape/shape_risks.h"
 
 /* ---- gaps: sets have a bit for each enum loss_gap ---- */
 
@@ -202,4 +203,76 @@ void loss_reasons_json(struct json *json, const struct experiment *experiment)
 {
     loss_json(json, experiment);
     risk_gap_json(json, experiment);
+}
+
+/* ---- what the settings guarantee ---- */
+
+/* Why the oracle promises no durability. It does not say so itself, so this names the first setting that is enough. */
+static enum loss_gap broker_risk(const struct experiment *experiment, const struct queue_run *of)
+{
+    const struct scenario *scenario = of->scenario;
+    const struct scenario_queue *queue = &scenario->queues[of->queue];
+    bool is_passive = queue->replication == REPLICATION_PASSIVE && !queue->quorum;
+    bool confirms_early = queue->confirm_after == CONFIRM_AFTER_PRIMARY || queue->confirms_early || queue->fall_back_ns;
+    if (scenario_model(scenario)->facts.fixed_queues)
+        return GAP_UNKNOWN;
+    if (!queue->durable || queue->in_memory)
+        return GAP_TRANSIENT_QUEUE;
+    if (queue_run_clients(of).transient > 0)
+        return GAP_TRANSIENT_MESSAGES;
+    if (is_passive && confirms_early)
+        return GAP_EARLY_CONFIRM;
+    if (is_passive && scenario->partition_handling == PARTITION_IGNORE)
+        return GAP_TWO_LEADERS;
+    if (queue->unclean)
+        return GAP_UNCLEAN;
+    if (queue_run_injections(of).wiped != 0)
+        return GAP_WIPED;
+    if (!fsync_before_confirm(queue->fsync) && shape_may_crash(experiment->shape, true))
+        return GAP_NO_FSYNC;
+    if (queue->unavailable == UNAVAILABLE_DROP)
+        return GAP_DROPS;
+    return queue_run_clients(of).auto_acking > 0 ? GAP_AUTO_ACK : GAP_UNKNOWN;
+}
+
+static bool has_message_ttl(const struct queue_run *of)
+{
+    for (uint32_t i = 0; i < of->scenario->producer_count; i++)
+        if (of->scenario->producers[i].has_ttl && scenario_producer_enters(&of->scenario->producers[i], of->queue))
+            return true;
+    return false;
+}
+
+/* The broker's guarantee covers only confirmed messages, and only until a policy removes them or a worker has
+ * acknowledged them. A log always has a retention, so that counts only if it is short. */
+static unsigned queue_risks(const struct experiment *experiment, const struct queue_run *of)
+{
+    const struct scenario *scenario = of->scenario;
+    const struct scenario_queue *queue = &scenario->queues[of->queue];
+    const struct queue_rules *rules = &queue->rules;
+    struct client_counts clients = queue_run_clients(of);
+    bool has_faults = scenario->fault_count > 0, keeps_letters = rules->dead_letters != DEAD_LETTERS_NONE;
+    bool drops_head = (rules->has_max_length || rules->has_max_bytes) && rules->overflow == OVERFLOW_DROP_HEAD;
+    bool retains_briefly = queue->retention_ns > 0 && queue->retention_ns < scenario->duration_ns + scenario->drain_ns;
+    bool may_forget = has_faults && clients.unconfirmed == 0 && queue_may_forget(experiment->shape, of->queue);
+    return gap_if(broker_risk(experiment, of), may_forget) |
+           gap_if(GAP_NO_CONFIRMS, has_faults && clients.unconfirmed > 0) |
+           gap_if(queue->is_log ? GAP_EARLY_COMMIT : GAP_AUTO_ACK, has_faults && clients.auto_acking > 0) |
+           gap_if(GAP_ACK_FIRST, has_faults && clients.acking_first > 0) |
+           gap_if(GAP_TTL, (rules->has_ttl || has_message_ttl(of)) && !keeps_letters) |
+           gap_if(GAP_LENGTH, drops_head && !keeps_letters) |
+           gap_if(GAP_RETENTION, retains_briefly || queue->retention_bytes > 0);
+}
+
+/* No setting outlasts the loss of all disks, so any other gap says more. */
+void loss_risk_json(struct json *json, const struct experiment *experiment)
+{
+    unsigned risks = 0;
+    for (struct queue_run of = {experiment->scenario, experiment->results->pdata[0], 0};
+         of.queue < of.scenario->queue_count; of.queue++)
+        risks |= queue_risks(experiment, &of);
+    if (risks != gap_if(GAP_WIPED, true))
+        risks &= ~gap_if(GAP_WIPED, true);
+    if (risks != 0)
+        json_string(json, "risk", loss_gaps[g_bit_nth_lsf(risks, -1)].key);
 }

@@ -15,5 +15,8 @@ unsigned run_loss_gaps(const struct scenario *scenario, const struct run_result 
 GPtrArray *loss_remedies(const struct experiment *experiment);
 /* Writes the members `loss`, `remedies` and `risk` of `reasons`, if they are known. */
 void loss_reasons_json(struct json *json, const struct experiment *experiment);
+/* Writes the member `risk` of a cell: the gap that the settings leave open under its faults, whether or not a run has
+ * fallen into it. It is missing if they guarantee that no message is lost. */
+void loss_risk_json(struct json *json, const struct experiment *experiment);
 
 #endif

@@ -1,0 +1,49 @@
+/* See longest_wait.h. */
+#include "analysis/measures/outages/longest_wait.h"
+
+#include "analysis/jobs/totals.h"
+#include "analysis/measures/measures_parts.h"
+#include "analysis/measures/outages.h"
+#include "analysis/measures/workers/failing_work.h"
+
+/* A queue can be down between two messages, so its downtime counts although nothing waited. The clients of a real
+ * broker see only the stops of publishing. */
+double measured_longest_stop(const struct measured_run *run)
+{
+    struct measured_run publishing = *run, work = *run;
+    publishing.subject = SIDE_PUBLISH;
+    publishing.name = 0; /* outage.publish.stopped */
+    work.name = 1;       /* outage.work.stopped */
+    double stop_s = fmax(measured_outage_part(&publishing), measured_work_outage(&work));
+    return run->recorder->view == VIEW_ALL ? fmax(stop_s, seconds(run->recorder->downtime_ns)) : stop_s;
+}
+
+/* A stop is the wait of a message that is sent as it begins. A job at a frozen worker seems to be worked on. */
+double measured_longest_wait(const struct measured_run *run)
+{
+    const struct job_totals *jobs = run->recorder->job_totals;
+    if (run->recorder->guest != UINT32_MAX)
+        return NAN;
+    double job_s = seconds(MAX(jobs->longest_wait_ns, jobs->longest_open_wait_ns));
+    return fmax(fmax(job_s, measured_consumer_wait(run)), measured_longest_stop(run));
+}
+
+/* The drain repairs all faults, which can end a wait early. */
+static struct value_range range_above(const struct measured_run *run, double value, bool is_open)
+{
+    const struct censoring *all = run->all->censoring;
+    unsigned latencies = all->latency[LATENCY_CONFIRM].censored | all->latency[LATENCY_COMPLETION].censored;
+    unsigned censored = (latencies & CENSORED_BY_REPAIR) | all->pause | (is_open ? CENSORED_BY_RUN_END : 0);
+    return censored != 0 ? (struct value_range){censored, value, INFINITY} : (struct value_range){0};
+}
+
+struct value_range longest_stop_range(const struct measured_run *run, double value)
+{
+    const struct job_totals *jobs = run->recorder->job_totals;
+    return range_above(run, value, value > 0 && seconds(jobs->longest_open_wait_ns) >= value);
+}
+
+struct value_range longest_wait_range(const struct measured_run *run, double value)
+{
+    return range_above(run, value, run->recorder->job_totals->longest_open_wait_ns > 0);
+}

@@ -1,0 +1,11 @@
+/* The two numbers that sum up an interruption, whichever part of the system it hit. A table of failures shows them. */
+#ifndef CRASHQ_MEASURES_LONGEST_WAIT_H
+#define CRASHQ_MEASURES_LONGEST_WAIT_H
+
+#include "analysis/measures/censoring.h"
+
+double measured_longest_stop(const struct measured_run *run);
+double measured_longest_wait(const struct measured_run *run);
+range_getter longest_stop_range, longest_wait_range;
+
+#endif

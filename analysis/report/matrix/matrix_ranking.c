@@ -1,0 +1,112 @@
+/* See matrix_ranking.h. */
+#include "analysis/report/matrix/matrix_ranking.h"
+
+/* No setting outlasts the loss of all disks, so only the runs can judge that failure. */
+static void risk_note(struct standing *standing, const char *key)
+{
+    enum loss_gap gap = key != NULL ? loss_gap_named(key) : LOSS_GAPS;
+    if (gap == LOSS_GAPS || gap == GAP_WIPED)
+        return;
+    standing->risk = MIN(standing->risk, gap);
+    standing->keys[BY_ANY_RISK] = 1;
+    standing->keys[BY_BROKER_RISK] |= gap < GAP_NO_CONFIRMS || gap == GAP_UNKNOWN;
+}
+
+static void cell_note(struct standing *standing, const struct fault_matrix *matrix, guint set)
+{
+    enum outcome_kind outcome = matrix_outcome(matrix, set, standing->variant);
+    struct cell_reading reading = matrix_reading(matrix, set, standing->variant);
+    if (outcome >= OUTCOME_FAILED)
+        standing->keys[BY_VERDICT] = FAILS;
+    else if (outcome != OUTCOME_HELD && matrix_has_expectations(matrix))
+        standing->keys[BY_VERDICT] = MAX(standing->keys[BY_VERDICT], IS_UNSURE);
+    if (measure_is_loss(reading.measure) && standing->keys[BY_LOSSES]++ == 0)
+        standing->loss_set = set;
+    if (!measure_is_loss(reading.measure) && !reading_is_time(reading) && standing->keys[BY_HARMS]++ == 0)
+        standing->harm_set = set;
+    if (set != matrix->calm)
+        ++*(matrix_untested(matrix, set, standing->variant) == NULL ? &standing->tested : &standing->untested);
+    risk_note(standing, field_text_or_null(matrix_cell(matrix, set, standing->variant), "risk"));
+}
+
+/* The first key in which they differ; STANDING_KEYS: none. */
+static enum standing_key first_difference(const struct standing *one, const struct standing *other)
+{
+    enum standing_key key = 0;
+    while (key < STANDING_KEYS && one->keys[key] == other->keys[key])
+        key++;
+    return key;
+}
+
+static bool ranks_before(const struct standing *one, const struct standing *other)
+{
+    enum standing_key key = first_difference(one, other);
+    return key < STANDING_KEYS && one->keys[key] < other->keys[key];
+}
+
+/* A few runs allow no test, but their ranges can still be apart. */
+static bool is_clearly_longer(const struct fault_matrix *matrix, guint set, guint variant, guint other,
+                              enum matrix_measure measure)
+{
+    enum matrix_measure stored = matrix_has_waits(matrix) ? measure : MATRIX_SLOWEST;
+    struct json_object *value = matrix_value(matrix, set, variant, stored);
+    g_autoptr(GPtrArray) better = field_texts(value, "worse_than");
+    double long_s = matrix_estimate(matrix, set, variant, measure).centre;
+    double short_s = matrix_estimate(matrix, set, other, measure).centre;
+    bool is_apart = field_number(value, "least") > field_number(matrix_value(matrix, set, other, stored), "most");
+    return long_s > MATRIX_MATERIAL * short_s && long_s - short_s >= matrix_rows[MATRIX_WAIT].minor &&
+           (is_apart || g_ptr_array_find_with_equal_func(better, matrix_variant(matrix, other), g_str_equal, NULL));
+}
+
+struct lead lead_over(const struct fault_matrix *matrix, guint variant, guint other)
+{
+    struct lead best = {0};
+    for (guint set = 0; set < matrix->sets; set++) {
+        struct cell_reading own = matrix_reading(matrix, set, variant), theirs = matrix_reading(matrix, set, other);
+        if (!reading_is_time(own) || !reading_is_time(theirs) || matrix_untested(matrix, set, variant) != NULL ||
+            !is_clearly_longer(matrix, set, other, variant, theirs.measure))
+            continue;
+        struct lead lead = {set, matrix_estimate(matrix, set, variant, theirs.measure).centre, theirs.value.centre};
+        best = lead_s(lead) > lead_s(best) ? lead : best;
+    }
+    return best;
+}
+
+static bool beats(const struct fault_matrix *matrix, const struct standing *one, const struct standing *other)
+{
+    if (first_difference(one, other) < STANDING_KEYS)
+        return ranks_before(one, other);
+    return lead_s(lead_over(matrix, one->variant, other->variant)) >= DECISIVE_S &&
+           lead_s(lead_over(matrix, other->variant, one->variant)) < DECISIVE_S;
+}
+
+/* If their waits beat each other in a circle, all that rank first are chosen. */
+static void choose(const struct decision *decision)
+{
+    bool any = false;
+    FOR_STANDINGS(one, decision) {
+        one->chosen = true;
+        FOR_STANDINGS(other, decision)
+            one->chosen &= other == one || !beats(decision->matrix, other, one);
+        any |= one->chosen;
+    }
+    FOR_STANDINGS(one, decision) {
+        one->chosen |= !any;
+        FOR_STANDINGS(other, decision)
+            one->chosen &= !ranks_before(other, one);
+    }
+}
+
+struct decision decision_make(const struct fault_matrix *matrix)
+{
+    struct decision decision = {matrix, g_array_new(FALSE, FALSE, sizeof(struct standing)), matrix_main_set(matrix)};
+    for (guint variant = 0; variant < matrix->variants; variant++) {
+        struct standing standing = {.variant = variant, .risk = LOSS_GAPS};
+        for (guint set = 0; set < matrix->sets; set++)
+            cell_note(&standing, matrix, set);
+        if (standing.tested > 0 || standing.keys[BY_LOSSES] > 0)
+            g_array_append_val(decision.standings, standing);
+    }
+    choose(&decision);
+    return decision;
+}
