@@ -55,7 +55,7 @@ fault-sets:
     prepare: [{at: 0.2T, isolate: $stallable, for: 0.3T}] # a stalled worker would still fetch the backlog, and so save it
     faults: [{at: uniform(0.45T..0.5T), power-off: all, restart: 0.2T}]
   workers-restart:
-    description: when workers restart, one node down
+    description: when a node and the workers restart
     needs-detector: false
     prepare: [{at: 0.2T, stall: $stallable, for: 0.3T}]
     faults:

@@ -243,16 +243,15 @@ FLATTENED void job_totals_add(struct job_totals *totals, const struct job_record
     int64_t life_ns = job->ended_ns - job->due_ns;
     if (job->fate == JOB_OPEN) {
         totals->open++;
-        totals->longest_open_wait_ns = MAX(totals->longest_open_wait_ns, job_wait_ns(job));
         histogram_add(totals->lives, life_ns);
     } else if (job->fate == JOB_SUCCEEDED) {
         if (totals->succeeded++ == 0 || life_ns > totals->slowest.ended_ns - totals->slowest.due_ns)
             totals->slowest = *job;
-        totals->longest_wait_ns = MAX(totals->longest_wait_ns, job_wait_ns(job));
         histogram_add(job->done_ns <= scenario->duration_ns ? totals->in_load : totals->successes, life_ns);
     } else {
         return;
     }
+    totals->longest_wait_ns = MAX(totals->longest_wait_ns, job_wait_ns(job));
     life_add(totals, job);
 }
 

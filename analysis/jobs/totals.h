@@ -57,8 +57,8 @@ struct job_totals {
     struct job_summary slowest;  /* of those that succeeded */
     uint32_t longest_source;     /* as in struct late_job */
     int64_t longest_work_ns;
-    int64_t longest_wait_ns, longest_open_wait_ns; /* job_wait_ns() of the succeeded jobs, and of the open ones */
-    struct life_bin *octaves[64];                  /* see totals.c */
+    int64_t longest_wait_ns;      /* job_wait_ns() of the succeeded and the open jobs */
+    struct life_bin *octaves[64]; /* see totals.c */
 };
 
 struct job_totals *job_totals_new(const struct scenario *scenario);

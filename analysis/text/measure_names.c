@@ -79,6 +79,8 @@ static const struct {
     {"cost.bytes_per_message", "bytes per message", "network bytes, divided by the attempted messages"},
     {"system.divergent_messages", "missing from a replica", "messages that only some active replicas ever had"},
     {"cost.heartbeat_share", "share of frames that are heartbeats", NULL},
+    {"system.longest_stop", "longest stop", NULL},
+    {"system.longest_wait", "longest wait", NULL},
     {"longest_failover.detected", "time from the fault to its detection", NULL},
     {"longest_failover.elected", "time from the fault to a new leader", NULL},
     {"longest_failover.first_confirm", "time from the fault to the first confirm", NULL},

@@ -24,26 +24,17 @@ double measured_longest_wait(const struct measured_run *run)
     const struct job_totals *jobs = run->recorder->job_totals;
     if (run->recorder->guest != UINT32_MAX)
         return NAN;
-    double job_s = seconds(MAX(jobs->longest_wait_ns, jobs->longest_open_wait_ns));
+    double job_s = seconds(jobs->longest_wait_ns);
     return fmax(fmax(job_s, measured_consumer_wait(run)), measured_longest_stop(run));
 }
 
-/* The drain repairs all faults, which can end a wait early. */
-static struct value_range range_above(const struct measured_run *run, double value, bool is_open)
+/* A job that is still open could wait longer. The drain repairs all faults, which can end a wait early. */
+struct value_range longest_wait_range(const struct measured_run *run, double value)
 {
     const struct censoring *all = run->all->censoring;
     unsigned latencies = all->latency[LATENCY_CONFIRM].censored | all->latency[LATENCY_COMPLETION].censored;
-    unsigned censored = (latencies & CENSORED_BY_REPAIR) | all->pause | (is_open ? CENSORED_BY_RUN_END : 0);
+    unsigned censored = (latencies & (CENSORED_BY_REPAIR | CENSORED_BY_RUN_END)) | all->pause;
+    if (run->recorder->job_totals->open > 0)
+        censored |= CENSORED_BY_RUN_END;
     return censored != 0 ? (struct value_range){censored, value, INFINITY} : (struct value_range){0};
-}
-
-struct value_range longest_stop_range(const struct measured_run *run, double value)
-{
-    const struct job_totals *jobs = run->recorder->job_totals;
-    return range_above(run, value, value > 0 && seconds(jobs->longest_open_wait_ns) >= value);
-}
-
-struct value_range longest_wait_range(const struct measured_run *run, double value)
-{
-    return range_above(run, value, run->recorder->job_totals->longest_open_wait_ns > 0);
 }

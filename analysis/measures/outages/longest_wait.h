@@ -6,6 +6,6 @@
 
 double measured_longest_stop(const struct measured_run *run);
 double measured_longest_wait(const struct measured_run *run);
-range_getter longest_stop_range, longest_wait_range;
+range_getter longest_wait_range; /* of both */
 
 #endif

@@ -76,6 +76,8 @@ static void stop_append(GString *text, struct span stop, guint subjects)
     g_string_append_printf(text, "stop%s for ", verb_ending(subjects));
     if (stop.is_bound) {
         seconds_append(text, "at least ", stop.least);
+    } else if (stop.least == 0) {
+        seconds_append(text, "up to ", stop.most);
     } else if (stop.most > MATRIX_MATERIAL * stop.least) {
         seconds_append(text, "", stop.least);
         seconds_append(text, " to ", stop.most);
@@ -148,15 +150,16 @@ static void choice_append(GString *text, const struct decision *decision, const 
     }
     bool is_named = matrix_has_expectations(decision->matrix) && verdict_append(text, decision, best, names->len);
     bool advises = is_safe && !is_named && decision->standings->len > names->len;
-    if (all_lose && !is_named && decision->standings->len > names->len)
-        g_string_append(text, "all lose messages, and the least with ");
+    bool is_safest = all_lose && !is_named && decision->standings->len > names->len;
+    if (is_safest)
+        g_string_append_printf(text, "all lose messages; the safest %s ", names->len == 1 ? "is" : "are");
     if (advises)
         g_string_append(text, "to lose nothing, use ");
     if (is_named)
         g_string_append(text, names->len == 1 ? "it" : "they");
     else
         names_append(text, names, advises ? " or " : " and ");
-    if (all_lose && !is_named && decision->standings->len > names->len)
+    if (is_safest)
         g_string_append(text, ", which");
     if (!advises && chosen_lose_alike(decision, best))
         loss_append(g_string_append_c(text, ' '), decision, best, names->len);
@@ -180,13 +183,6 @@ static void lead_append(GString *text, const struct fault_matrix *matrix, struct
     g_string_append_c(text, ')');
 }
 
-/* By how much the variant confirms sooner than another median. 0: by too little to mention. */
-static double confirm_lead_s(const struct fault_matrix *matrix, guint variant, double other_s)
-{
-    double own_s = matrix_estimate(matrix, matrix->calm, variant, MATRIX_CONFIRM).centre;
-    return other_s > MATRIX_MATERIAL * own_s ? other_s - own_s : 0;
-}
-
 static void confirm_lead_append(GString *text, double seconds, guint subjects)
 {
     g_autofree char *amount = rounded_words(MEASURE_SECONDS, seconds);
@@ -199,7 +195,7 @@ static void advantage_append(GString *text, const struct decision *decision, con
     const struct fault_matrix *matrix = decision->matrix;
     double stop_s = matrix_estimate(matrix, decision->main_set, one->variant, MATRIX_ANY_STOP).centre;
     double chosen_s = chosen_span(decision, decision->main_set, MATRIX_ANY_STOP).least;
-    double sooner_s = confirm_lead_s(matrix, one->variant, chosen_span(decision, matrix->calm, MATRIX_CONFIRM).least);
+    double sooner_s = confirm_lead_s(matrix, one->variant, best->variant);
     struct lead lead = lead_over(matrix, one->variant, best->variant);
     bool stops_less = chosen_s > MATRIX_MATERIAL * stop_s && chosen_s - stop_s >= matrix_rows[MATRIX_WAIT].minor &&
                       matrix_untested(matrix, decision->main_set, one->variant) == NULL;
@@ -284,20 +280,23 @@ static void tie_append(GString *text, const struct decision *decision)
 {
     enum { CLAUSES_MAX = 2 };
     const struct fault_matrix *matrix = decision->matrix;
-    struct span confirm = chosen_span(decision, matrix->calm, MATRIX_CONFIRM);
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     g_autoptr(GString) leads = g_string_new(NULL);
     guint clauses = 0;
     double largest_s = 0;
     FOR_STANDINGS(one, decision) {
+        if (!one->chosen)
+            continue;
         struct lead best = {0};
+        double sooner_s = 0;
         FOR_STANDINGS(other, decision) {
-            struct lead lead = one->chosen && other->chosen ? lead_over(matrix, one->variant, other->variant) : best;
+            if (!other->chosen)
+                continue;
+            struct lead lead = lead_over(matrix, one->variant, other->variant);
             best = lead_s(lead) > lead_s(best) ? lead : best;
+            sooner_s = fmax(sooner_s, confirm_lead_s(matrix, one->variant, other->variant));
         }
-        if (one->chosen)
-            g_ptr_array_add(names, (char *)name_of(decision, one));
-        double sooner_s = one->chosen ? confirm_lead_s(matrix, one->variant, confirm.most) : 0;
+        g_ptr_array_add(names, (char *)name_of(decision, one));
         if ((lead_s(best) == 0 && sooner_s == 0) || clauses == CLAUSES_MAX)
             continue;
         g_string_append_printf(leads, "%s%s ", clauses++ > 0 ? ", and " : "", name_of(decision, one));

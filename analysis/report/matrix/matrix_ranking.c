@@ -44,18 +44,31 @@ static bool ranks_before(const struct standing *one, const struct standing *othe
     return key < STANDING_KEYS && one->keys[key] < other->keys[key];
 }
 
+static bool is_significantly_worse(const struct fault_matrix *matrix, struct json_object *value, guint other)
+{
+    g_autoptr(GPtrArray) better = field_texts(value, "worse_than");
+    return g_ptr_array_find_with_equal_func(better, matrix_variant(matrix, other), g_str_equal, NULL);
+}
+
+double confirm_lead_s(const struct fault_matrix *matrix, guint variant, guint other)
+{
+    if (!is_significantly_worse(matrix, matrix_value(matrix, matrix->calm, other, MATRIX_CONFIRM), variant))
+        return 0;
+    return matrix_estimate(matrix, matrix->calm, other, MATRIX_CONFIRM).centre -
+           matrix_estimate(matrix, matrix->calm, variant, MATRIX_CONFIRM).centre;
+}
+
 /* A few runs allow no test, but their ranges can still be apart. */
 static bool is_clearly_longer(const struct fault_matrix *matrix, guint set, guint variant, guint other,
                               enum matrix_measure measure)
 {
     enum matrix_measure stored = matrix_has_waits(matrix) ? measure : MATRIX_SLOWEST;
     struct json_object *value = matrix_value(matrix, set, variant, stored);
-    g_autoptr(GPtrArray) better = field_texts(value, "worse_than");
     double long_s = matrix_estimate(matrix, set, variant, measure).centre;
     double short_s = matrix_estimate(matrix, set, other, measure).centre;
     bool is_apart = field_number(value, "least") > field_number(matrix_value(matrix, set, other, stored), "most");
     return long_s > MATRIX_MATERIAL * short_s && long_s - short_s >= matrix_rows[MATRIX_WAIT].minor &&
-           (is_apart || g_ptr_array_find_with_equal_func(better, matrix_variant(matrix, other), g_str_equal, NULL));
+           (is_apart || is_significantly_worse(matrix, value, other));
 }
 
 struct lead lead_over(const struct fault_matrix *matrix, guint variant, guint other)

@@ -45,5 +45,7 @@ static inline double lead_s(struct lead lead)
 
 /* Both times are 0 if the variant never waits clearly less. */
 struct lead lead_over(const struct fault_matrix *matrix, guint variant, guint other);
+/* By how much its median confirm without faults comes sooner. 0: the difference is small, or could be chance. */
+double confirm_lead_s(const struct fault_matrix *matrix, guint variant, guint other);
 
 #endif

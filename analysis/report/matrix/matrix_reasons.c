@@ -72,6 +72,20 @@ static const char *failover_reason(struct json_object *point)
     return election_s >= resumption_s ? "electing a new leader" : "clients find the new leader late";
 }
 
+/* The state in which the slowest jobs waited longest. NULL: the jobs were not followed. */
+static const char *state_reason(struct json_object *cell)
+{
+    static const char *const reasons[][2] = {{"publishing", "slow publishing"},
+                                             {"queued", "a backlog in the queue"},
+                                             {"buffered", "a backlog at the workers"},
+                                             {"claiming", "claims in the dedupe store"},
+                                             {"retrying", "waiting for a redelivery"}};
+    for (size_t i = 0; i < G_N_ELEMENTS(reasons); i++)
+        if (field_is(cell, "waits_in", reasons[i][0]))
+            return reasons[i][1];
+    return NULL;
+}
+
 /* For a cell without a proved cause. NULL: none was measured. */
 static const char *measured_reason(const struct fault_matrix *matrix, guint set, guint variant)
 {
@@ -85,7 +99,7 @@ static const char *measured_reason(const struct fault_matrix *matrix, guint set,
         return "a follower is down (confirm-after: all)";
     if (field_is(matrix_cell(matrix, set, variant), "until_repair", "true"))
         return "no service until the repair";
-    return failover_reason(point);
+    return failover_reason(point) != NULL ? failover_reason(point) : state_reason(matrix_cell(matrix, set, variant));
 }
 
 static double worse_time(const struct fault_matrix *matrix, guint set, guint variant)
@@ -97,10 +111,19 @@ static double worse_time(const struct fault_matrix *matrix, guint set, guint var
 /* The name of the variant if all others are better off; otherwise NULL. */
 static const char *name_if_alone(const struct fault_matrix *matrix, guint set, guint variant)
 {
-    for (guint other = 0; other < matrix->variants; other++)
-        if (other != variant && MATRIX_MATERIAL * worse_time(matrix, set, other) >= worse_time(matrix, set, variant))
+    double own_s = worse_time(matrix, set, variant);
+    for (guint other = 0; other < matrix->variants; other++) {
+        bool waits_alike = own_s > 0 && MATRIX_MATERIAL * worse_time(matrix, set, other) >= own_s;
+        if (other != variant && (waits_alike || !reading_is_time(matrix_reading(matrix, set, other))))
             return NULL;
+    }
     return matrix->variants > 1 ? matrix_variant(matrix, variant) : NULL;
+}
+
+static char *reason_named(const struct fault_matrix *matrix, guint set, guint variant, const char *reason)
+{
+    const char *name = name_if_alone(matrix, set, variant);
+    return name != NULL ? g_strconcat(name, ": ", reason, NULL) : g_strdup(reason);
 }
 
 /* The lines below the table have the whole reason of a loss. */
@@ -108,14 +131,19 @@ static char *harm_reason(const struct fault_matrix *matrix, guint set)
 {
     static const char *const reasons[][2] = {{"early-confirm", "confirms before copying"},
                                              {"no-fsync", "confirms before the fsync"},
-                                             {"wiped", "has no copy left"},
+                                             {"wiped", "no copy was left"},
                                              {"auto-ack", "deletes on delivery (ack: auto)"},
-                                             {"no-confirms", "has no confirms"},
-                                             {"two-leaders", "had two leaders"}};
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        for (size_t i = 0; i < G_N_ELEMENTS(reasons); i++)
-            if (field_is(matrix_point(matrix, set, variant), "reasons.loss", reasons[i][0]))
-                return g_strconcat(matrix_variant(matrix, variant), " ", reasons[i][1], NULL);
+                                             {"no-confirms", "no confirms"},
+                                             {"two-leaders", "two leaders"}};
+    for (guint variant = 0; variant < matrix->variants; variant++) {
+        bool is_loss = measure_is_loss(matrix_reading(matrix, set, variant).measure);
+        const char *gap = field_text(matrix_point(matrix, set, variant), "reasons.loss");
+        if (*gap == '\0' && field_is(matrix_cell(matrix, set, variant), "risk", "wiped"))
+            gap = "wiped";
+        for (size_t i = 0; is_loss && i < G_N_ELEMENTS(reasons); i++)
+            if (g_str_equal(gap, reasons[i][0]))
+                return reason_named(matrix, set, variant, reasons[i][1]);
+    }
     return g_strdup("");
 }
 
@@ -130,10 +158,7 @@ char *matrix_row_reason(const struct fault_matrix *matrix, guint set)
             longest = variant;
     }
     const char *reason = worse_time(matrix, set, longest) > 0 ? measured_reason(matrix, set, longest) : NULL;
-    if (reason == NULL)
-        return harm_reason(matrix, set);
-    const char *name = name_if_alone(matrix, set, longest);
-    return name != NULL ? g_strconcat(name, ": ", reason, NULL) : g_strdup(reason);
+    return reason != NULL ? reason_named(matrix, set, longest, reason) : harm_reason(matrix, set);
 }
 
 char *matrix_prediction_reason(const struct fault_matrix *matrix, guint set)
@@ -224,12 +249,14 @@ void matrix_timeouts_say(struct report *report, const struct fault_matrix *matri
     struct json_object *cause = NULL, *setting;
     for (guint variant = 0; variant < matrix->variants && cause == NULL; variant++)
         cause = field(matrix_cell(matrix, set, variant), "cause");
-    g_autoptr(GPtrArray) paths = g_ptr_array_new();
+    g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
     for (guint i = 0; (setting = field_item(cause, "settings", i)) != NULL; i++) {
         if (field(setting, "refusal") != NULL || durations_longest_ns(field_text(setting, "value")) == 0)
             return;
-        for (guint at = 0; at < field_count(setting, "keys"); at++)
-            g_ptr_array_add(paths, (char *)field_text(field_item(setting, "keys", at), ""));
+        g_autoptr(GPtrArray) own = field_texts(setting, "keys");
+        g_autofree char *names = list_words(own);
+        const char *real = field_text_or_null(setting, "setting");
+        g_ptr_array_add(paths, real != NULL ? g_strdup_printf("%s (%s)", names, real) : g_strdup(names));
     }
     g_autofree char *list = list_words(paths);
     if (paths->len > 0)

@@ -73,7 +73,7 @@ void threshold_note_add(const struct subject *subject)
                         "Latency under %s counts as normal. 'measures.min-outage' sets this threshold.", min_length);
     else if (subject->report->matrix == NULL && confirms_ran_late(entries)) /* every matrix has a slow network */
         slow_confirms_note_add(subject);
-    if (deadlines_differ(entries))
+    if (subject->report->matrix == NULL && deadlines_differ(entries)) /* a matrix ranks waits */
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "Lateness is not ranked, because different waits count as normal queueing. To compare it, "
                         "expect 'on-time'.");

@@ -24,8 +24,8 @@ const struct matrix_measure_row matrix_rows[MATRIX_MEASURES] = {
     {"slowest", "slowest job", "jobs.time_to_success.max", MEASURE_SECONDS, 1},
     {"forgotten", "forgotten", "messages.forgotten", MEASURE_COUNT, 0},
     {"erased", "erased after processing", "messages.erased", MEASURE_COUNT, 0},
-    {"wait", "longest wait", "outage.longest_wait", MEASURE_SECONDS, 0.1},
-    {"stop", "longest stop", "outage.longest_stop", MEASURE_SECONDS, 1},
+    {"wait", "longest wait", "system.longest_wait", MEASURE_SECONDS, 0.1},
+    {"stop", "longest stop", "system.longest_stop", MEASURE_SECONDS, 1},
 };
 
 const enum matrix_measure matrix_scores[MATRIX_SCORES] = {MATRIX_LOST, MATRIX_DUPLICATED, MATRIX_AVAILABILITY,

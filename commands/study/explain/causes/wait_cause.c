@@ -18,7 +18,8 @@ enum {
 struct suspect { /* the groups or queues that have the same value for a key change together */
     const struct key *key;
     char *value, *relaxed;
-    GPtrArray *paths; /* char* */
+    char *setting, *refusal; /* of a profile: its own name for the value, and why it cannot be relaxed; or NULL */
+    GPtrArray *paths;        /* char* */
 };
 
 struct wait_cause {
@@ -33,6 +34,8 @@ static void suspect_clear(void *data)
     struct suspect *suspect = data;
     g_free(suspect->value);
     g_free(suspect->relaxed);
+    g_free(suspect->setting);
+    g_free(suspect->refusal);
     g_ptr_array_unref(suspect->paths);
 }
 
@@ -45,12 +48,12 @@ void wait_cause_free(struct wait_cause *cause)
 
 /* ---- the suspects ---- */
 
-/* A timeout that is longer than the wait cannot have expired. A range, such as a backoff, may not reach its end. */
+/* A timeout can begin before the wait, but a far longer one cannot have expired. A backoff may not reach its end. */
 static bool timeout_fits(const struct setting *setting, const char *value, double wait_s, double added_s)
 {
     const struct tree_node *misses = tree_get(setting->map, "misses");
     double timeout_s = in_seconds(durations_longest_ns(value));
-    bool can_expire = timeout_s <= wait_s || strstr(value, "..") != NULL;
+    bool can_expire = timeout_s <= 2 * wait_s || strstr(value, "..") != NULL;
     return can_expire && timeout_s * (misses != NULL ? g_ascii_strtod(misses->text, NULL) : 1) * WAITS_MAX >= added_s;
 }
 
@@ -83,7 +86,7 @@ static void suspect_add(GArray *suspects, const struct setting *setting, double 
     char *relaxed = suspects->len < SUSPECTS_MAX ? value_relaxed(setting, value, wait_s, added_s) : NULL;
     if (relaxed == NULL)
         return;
-    struct suspect suspect = {setting->key, g_strdup(value), relaxed, g_ptr_array_new_with_free_func(g_free)};
+    struct suspect suspect = {setting->key, g_strdup(value), relaxed, .paths = g_ptr_array_new_with_free_func(g_free)};
     g_ptr_array_add(suspect.paths, g_strdup(setting->path));
     g_array_append_val(suspects, suspect);
 }
@@ -98,6 +101,13 @@ static GArray *suspects_find(struct trials *trials, const struct wait_question *
         const struct setting *setting = &g_array_index(settings, struct setting, i);
         if (setting->node != NULL && setting->node->kind == TREE_TEXT)
             suspect_add(suspects, setting, wait_s, wait_s - question->usual_s);
+    }
+    struct scenario scenario = *trials->scenario;
+    scenario.tree = (struct tree_node *)(guintptr)trials_tree(trials); /* it names the client libraries */
+    for (guint i = 0; i < suspects->len; i++) {
+        struct suspect *suspect = &g_array_index(suspects, struct suspect, i);
+        suspect->setting = profile_setting_text(&scenario, suspect->paths->pdata[0], suspect->value);
+        suspect->refusal = profile_setting_refusal(&scenario, suspect->paths->pdata[0], suspect->relaxed);
     }
     return suspects;
 }
@@ -207,7 +217,7 @@ static bool waited_for_repair(const struct scenario *scenario, const struct run_
             longest = outage.end_ns - outage.start_ns > longest.end_ns - longest.start_ns ? outage : longest;
         }
     }
-    int64_t stop_ns = (int64_t)(result_value(run, "outage.longest_stop") * (double)NS_PER_S);
+    int64_t stop_ns = (int64_t)(result_value(run, "system.longest_stop") * (double)NS_PER_S);
     for (guint i = 0; i < run->measures->fault_spans->len; i++) {
         const struct fault_span *span = &g_array_index(run->measures->fault_spans, struct fault_span, i);
         int64_t shared_ns = span->end_ns - MAX(span->begin_ns, longest.start_ns);
@@ -239,7 +249,7 @@ void experiment_find_wait_cause(struct experiment *experiment, struct wait_quest
 
 /* ---- result.json ---- */
 
-static void cause_json(struct json *json, const struct scenario *scenario, const struct wait_cause *cause)
+static void cause_json(struct json *json, const struct wait_cause *cause)
 {
     json_open(json, "cause", '{');
     json_string(json, "measure", cause->question.measure);
@@ -251,17 +261,33 @@ static void cause_json(struct json *json, const struct scenario *scenario, const
         const struct suspect *suspect = &g_array_index(cause->suspects, struct suspect, i);
         if ((cause->culprits >> i & 1) == 0)
             continue;
-        g_autofree char *refusal = profile_setting_refusal(scenario, suspect->paths->pdata[0], suspect->relaxed);
         json_open(json, NULL, '{');
         json_texts(json, "keys", suspect->paths);
         json_string(json, "value", suspect->value);
         json_string(json, "tried", suspect->relaxed);
-        if (refusal != NULL)
-            json_string(json, "refusal", refusal);
+        json_string(json, "setting", suspect->setting);
+        json_string(json, "refusal", suspect->refusal);
         json_close(json, '}');
     }
     json_close(json, ']');
     json_close(json, '}');
+}
+
+/* NULL: the jobs were not followed. */
+static const char *longest_state(const struct experiment *experiment)
+{
+    static const char *const states[] = {"publishing", "queued", "buffered", "claiming", "retrying"};
+    const char *longest = NULL;
+    double longest_s = 0;
+    for (size_t i = 0; i < G_N_ELEMENTS(states); i++) {
+        g_autofree char *path = g_strconcat("jobs.slowest.", states[i], NULL);
+        double mean_s = estimate_interval(experiment, path).centre;
+        if (mean_s > longest_s) {
+            longest = states[i];
+            longest_s = mean_s;
+        }
+    }
+    return longest;
 }
 
 void wait_cause_json(struct json *json, const struct experiment *experiment)
@@ -271,6 +297,7 @@ void wait_cause_json(struct json *json, const struct experiment *experiment)
         waited += waited_for_repair(experiment->scenario, experiment->results->pdata[i]);
     if (2 * waited > experiment->results->len)
         json_bool(json, "until_repair", true);
+    json_string(json, "waits_in", longest_state(experiment));
     if (explanation_of(experiment)->wait_cause != NULL)
-        cause_json(json, experiment->scenario, explanation_of(experiment)->wait_cause);
+        cause_json(json, explanation_of(experiment)->wait_cause);
 }
