@@ -1,15 +1,24 @@
 /* See matrix_ranking.h. */
 #include "analysis/report/matrix/matrix_ranking.h"
 
+/* 2: the failure of any one leader is enough. 1: the broker needs a rarer failure. 0: the gap is not the broker's. */
+static guint broker_risk_of(enum loss_gap gap)
+{
+    if (gap == GAP_TRANSIENT_QUEUE || gap == GAP_TRANSIENT_MESSAGES || gap == GAP_EARLY_CONFIRM)
+        return 2;
+    return gap < GAP_NO_CONFIRMS || gap == GAP_UNKNOWN;
+}
+
 /* No setting outlasts the loss of all disks, so only the runs can judge that failure. */
 static void risk_note(struct standing *standing, const char *key)
 {
     enum loss_gap gap = key != NULL ? loss_gap_named(key) : LOSS_GAPS;
     if (gap == LOSS_GAPS || gap == GAP_WIPED)
         return;
-    standing->risk = MIN(standing->risk, gap);
+    if (standing->risk == LOSS_GAPS || broker_risk_of(gap) > broker_risk_of(standing->risk))
+        standing->risk = gap;
     standing->keys[BY_ANY_RISK] = 1;
-    standing->keys[BY_BROKER_RISK] |= gap < GAP_NO_CONFIRMS || gap == GAP_UNKNOWN;
+    standing->keys[BY_BROKER_RISK] = broker_risk_of(standing->risk);
 }
 
 static void cell_note(struct standing *standing, const struct fault_matrix *matrix, guint set)

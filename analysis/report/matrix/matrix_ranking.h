@@ -16,7 +16,7 @@ struct standing {
     guint keys[STANDING_KEYS]; /* less is better */
     guint tested, untested;    /* failures */
     guint loss_set, harm_set;  /* the first row with a loss, and with another harm */
-    enum loss_gap risk;        /* the first one that its settings leave open; LOSS_GAPS: none */
+    enum loss_gap risk;        /* the worst gap that its settings leave open; LOSS_GAPS: none */
     bool chosen;
 };
 

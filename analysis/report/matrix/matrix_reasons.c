@@ -256,7 +256,7 @@ void matrix_timeouts_say(struct report *report, const struct fault_matrix *matri
         g_autoptr(GPtrArray) own = field_texts(setting, "keys");
         g_autofree char *names = list_words(own);
         const char *real = field_text_or_null(setting, "setting");
-        g_ptr_array_add(paths, real != NULL ? g_strdup_printf("%s (%s)", names, real) : g_strdup(names));
+        g_ptr_array_add(paths, real != NULL ? g_strdup_printf("%s, now %s", names, real) : g_strdup(names));
     }
     g_autofree char *list = list_words(paths);
     if (paths->len > 0)
