@@ -1,6 +1,6 @@
 name: several consumers at one follower
 duration: 20s
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 queues: {orders: {replication: quorum}, logs: {replication: quorum}}
 producers: {web: {queue: orders, rate: 100/s}, app: {queue: logs, rate: 20/s}}
 consumers:

@@ -4,7 +4,7 @@ description: >
   many logs are damaged at the same time, and then reports it.
 duration: 10s
 drain: {for: 40s}
-cluster: {nodes: 3, detector: {timeout: 200ms}, client-detector: {timeout: 500ms}, disk: {fsync: exponential(3ms)}}
+cluster: {nodes: 3, routing: forward, detector: {timeout: 200ms}, client-detector: {timeout: 500ms}, disk: {fsync: exponential(3ms)}}
 network: {latency: exponential(3ms)}
 queues: {orders: {replication: quorum}}
 producers: {web: {queue: orders, rate: 100/s, retry: {timeout: 500ms}}}

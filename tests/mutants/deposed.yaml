@@ -1,6 +1,6 @@
 name: an isolated leader collects messages, and returns when its successor dies
 duration: 6s
-cluster: {nodes: 3, detector: {timeout: 200ms}}
+cluster: {nodes: 3, routing: forward, detector: {timeout: 200ms}}
 queues: {orders: {replication: quorum}}
 producers:
   burst: {queue: orders, rate: 500/s, messages: 650, connect: n1, retry: {attempts: 1}}

@@ -1,6 +1,6 @@
 name: the leader fails once
 duration: 20s
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 queues: {orders: {replication: quorum}}
 producers: {web: {queue: orders, every: 100ms}}
 consumers: {worker: {queue: orders}}

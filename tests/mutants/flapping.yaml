@@ -1,6 +1,6 @@
 name: the connection between a leader and the node of a consumer breaks again and again
 duration: 6s
-cluster: {nodes: 3, detector: {timeout: 100ms}}
+cluster: {nodes: 3, routing: forward, detector: {timeout: 100ms}}
 queues: {orders: {replication: quorum, delivery-limit: 1}}
 producers: {web: {queue: orders, rate: 50/s, messages: 10}}
 consumers: {worker: {queue: orders, service: 1s, connect: n3}}

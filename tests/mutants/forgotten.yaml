@@ -1,6 +1,6 @@
 name: a copy replaces a committed message whose place a majority without fsync has given to another one
 duration: 8s
-cluster: {nodes: 3, detector: {timeout: 500ms}, sizes: {operations: 16}}
+cluster: {nodes: 3, routing: forward, detector: {timeout: 500ms}, sizes: {operations: 16}}
 queues: {q: {replication: quorum, fsync: never}}
 producers: {p: {queue: q, every: 20ms, connect: only n2, retry: {backoff: 10ms..20ms}}}
 consumers: {c: {queue: q, prefetch: 1}}

@@ -1,6 +1,6 @@
 name: consumers reject messages while their node loses the leader
 duration: 5s
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 queues: {orders: {replication: quorum}}
 producers: {web: {queue: orders, rate: 100/s}}
 consumers:

@@ -2,7 +2,7 @@ name: a lost disk
 description: >
   The leader of a quorum queue loses its disk, while other nodes crash and lose their connections. No confirmed message is lost.
 duration: 20s
-cluster: {nodes: 3, detector: {timeout: 200ms}, client-detector: {timeout: 500ms}, disk: {fsync: exponential(3ms)}}
+cluster: {nodes: 3, routing: forward, detector: {timeout: 200ms}, client-detector: {timeout: 500ms}, disk: {fsync: exponential(3ms)}}
 network: {latency: exponential(3ms)}
 queues: {orders: {replication: quorum}}
 producers: {web: {queue: orders, rate: 200/s, retry: {timeout: 500ms}}}

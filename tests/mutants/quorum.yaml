@@ -3,7 +3,7 @@ description: >
   One follower is cut off from the leader, so it lacks messages. Then the leader dies, and the other follower has them. The
   consumer is slower than the producer, so that messages wait.
 duration: 20s
-cluster: {nodes: 3, detector: {timeout: 200ms}}
+cluster: {nodes: 3, routing: forward, detector: {timeout: 200ms}}
 queues: {orders: {replication: quorum}}
 producers: {web: {queue: orders, rate: 200/s, retry: {timeout: 500ms}}}
 consumers: {worker: {queue: orders, prefetch: 10, service: 6ms}}

@@ -1,6 +1,6 @@
 name: the leader dies while one consumer is active and another one stands by
 duration: 10s
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 queues: {orders: {replication: quorum, single-active-consumer: true}}
 producers: {web: {queue: orders, rate: 50/s, connect: n2}}
 consumers:

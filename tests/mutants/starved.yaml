@@ -4,7 +4,7 @@ description: >
   one consumer alone can keep up.
 duration: 20s
 drain: {for: 20s, heal: none}
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 queues: {orders: {replication: quorum}}
 producers:
   web: {queue: orders, rate: 200/s, confirms: false, connect: n2}

@@ -1,6 +1,6 @@
 name: two producers wait for a leader, and one loses its connection
 duration: 4s
-cluster: {nodes: 3, sizes: {step-work: 2, step-gap: 2ms}}
+cluster: {nodes: 3, routing: forward, sizes: {step-work: 2, step-gap: 2ms}}
 queues: {orders: {replication: quorum}}
 producers:
   web: {queue: orders, rate: 50/s, connect: n3}
