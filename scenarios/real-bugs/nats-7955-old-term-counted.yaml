@@ -7,10 +7,10 @@ description: >
   term, which the second leader then replaces. Without the bug, no confirmed order is lost. `tests/mutants/run
   quorum-old-term-counted` plants the bug in crashq's broker.
 duration: 60s
-cluster: {nodes: 3, keep-clients: true}
+cluster: {nodes: 3, routing: forward, keep-clients: true}
 queues: {orders: {replication: quorum}}
-producers: {web: {queue: orders, every: 11s, messages: 4, connect: n1, retry: {attempts: 1, timeout: never}}}
-consumers: {worker: {queue: orders, service: 100ms}}
+producers: {web: {queue: orders, every: 11s, messages: 4, connect: n1, retry: {attempts: 1, timeout: never, wait: before-attempt}}}
+consumers: {worker: {queue: orders, service: 100ms, retry: {wait: before-attempt}}}
 faults:
   - {name: link, at: 9s, cut: n1 <-> n2, for: 12s}
   - {name: apart, at: 10s, cut: n1 <-> n3, for: 11s}

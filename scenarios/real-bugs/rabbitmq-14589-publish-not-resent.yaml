@@ -7,7 +7,7 @@ description: >
   a timeout and connects again (`retry: {timeout: 5s}`). With `routing: redirect`, the client publishes to the leader
   itself, and the broken connection does not matter.
 duration: 20s
-cluster: {nodes: 3, detector: {timeout: 300ms}}
+cluster: {nodes: 3, routing: forward, detector: {timeout: 300ms}}
 queues: {orders: {replication: quorum}}
 producers: {web: {queue: orders, rate: 200/s, connect: n2, retry: {timeout: never}}}
 consumers: {worker: {queue: orders, service: 1ms, connect: n3}}

@@ -7,7 +7,7 @@ description: >
   loses power as soon as the first one is confirmed. The worker is unavailable meanwhile. Without the bug, none is lost.
   `tests/mutants/run quorum-written-stays-high` plants the bug in crashq's broker, which then loses up to ten reports.
 duration: 60s
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 queues: {orders: {replication: quorum}}
 producers:
   web: {queue: orders, every: 200ms, messages: 70, retry: {attempts: 1}}
