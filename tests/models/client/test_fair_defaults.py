@@ -80,4 +80,4 @@ def test_making_an_asynchronous_queue_safe_costs_one_round_trip(crashq):
 def test_a_claim_lasts_only_as_long_as_it_must(crashq, consumer, cluster, claim):
     scenario = system("active", [], duration="1s", cluster=cluster, consumers={"c": {"queue": "q", "count": 2} | consumer})
     crashq("run", crashq.write("s.yaml", scenario), "--out", "r", status=(0, 3))
-    assert re.findall(r"claim-timeout: (\w+)", (crashq.directory / "r/repro.yaml").read_text()) == [claim]
+    assert re.findall(r"claim-timeout\W+(\w+)", (crashq.directory / "r/repro.yaml").read_text()) == [claim]
