@@ -2,8 +2,8 @@ name: heartbeat timeouts, and heartbeats against monitoring
 description: >
   The leader's machine dies, on a network that delays 1 % of frames by more than 100 ms. Heartbeats detect this after 2
   to 3 timeouts: 0.2 s with 100ms, 2.5 s with 1s, and 25 s with 10s. A 100ms timeout also causes 27 false suspicions per
-  run, and 31 % of all frames are heartbeats. With 1s, there is one false suspicion in 30 runs, and 4 % of frames are
-  heartbeats. For the same traffic, monitoring detects the failure sooner than heartbeats, but causes 9 times as many
+  run, and 29 % of all frames are heartbeats. With 1s, there is one false suspicion in 30 runs, and 4 % of frames are
+  heartbeats. For the same traffic, monitoring detects the failure sooner than heartbeats, but causes 7 times as many
   false suspicions.
 duration: 60s
 measures: {deadline: 500ms, window: 100ms}
