@@ -114,4 +114,7 @@ void pass_reason_add(struct report *report, const char *reason);
 /* Adds each text of a list in result.json as a statement of the conclusion. */
 void answers_copy(const struct subject *subject, const char *path, enum statement_role role, const char *before);
 
+/* For --measure on a table of failures: adds a table with this measure in each cell. `name` is for people. */
+void matrix_measure_add(struct report *report, const struct results *results, const char *path, const char *name);
+
 #endif

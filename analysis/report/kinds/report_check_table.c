@@ -52,14 +52,14 @@ static const char *answer_words(struct json_object *cell)
     return field_is(cell, "outcome", "bug") ? "another failure" : "not tested";
 }
 
-/* The standard failure with the fewest faults. */
+/* The standard failure with the fewest faults. NULL: the harm needs no fault. */
 static const char *simulated_failure(struct json_object *cell)
 {
     struct json_object *fewest = field_item(cell, "simulated", 0), *harm;
     for (guint i = 1; (harm = field_item(cell, "simulated", i)) != NULL; i++)
         if (field_number(harm, "faults") < field_number(fewest, "faults"))
             fewest = harm;
-    return field_is(fewest, "failure", "none") ? "no fault" : field_text(fewest, "failure");
+    return field_is(fewest, "failure", "none") ? NULL : field_text(fewest, "failure");
 }
 
 /* "1 kill", "2 kills", "kill + disconnect" or "no fault". */
@@ -84,7 +84,7 @@ static char *evidence_words(struct json_object *cell)
     if (field_is(cell, "outcome", "found"))
         return counterexample_faults(cell);
     if (is_possible(cell))
-        return g_strdup(simulated_failure(cell));
+        return g_strdup(simulated_failure(cell) != NULL ? simulated_failure(cell) : "no fault");
     if (!field_is(cell, "outcome", "none"))
         return g_strdup("");
     return g_strdup_printf("up to %.0f fault%s", faults_covered(cell), plural_ending(faults_covered(cell)));
@@ -159,7 +159,7 @@ static void simulation_command_add(const struct subject *subject, const struct t
     for (guint i = 0; (design = field_item(subject->result, "designs", i)) != NULL; i++) {
         struct json_object *cell = field(design, row->key);
         if (field_count(cell, "simulated") == 0 || report_find(subject->report, "simulate") != NULL ||
-            g_str_equal(simulated_failure(cell), "no fault"))
+            simulated_failure(cell) == NULL)
             continue;
         const char *directory = subject->wishes.directory;
         g_autofree char *file = g_build_filename(directory != NULL ? directory : "", "scenario.yaml", NULL);

@@ -20,8 +20,6 @@ struct page_table *matrix_table_add(struct report *report, const struct fault_ma
                                     const char *const *heads);
 /* Adds the table of the cells, and its note. */
 void matrix_cells_add(const struct subject *subject, const struct fault_matrix *matrix);
-/* Adds a table with this measure of the first result in each cell, for --measure. `name` is for people. */
-void matrix_measure_add(struct report *report, const struct results *results, const char *path, const char *name);
 
 /* matrix_decision.c: at most three sentences on which variant to use. */
 void matrix_decision_add(struct report *report, const struct fault_matrix *matrix);

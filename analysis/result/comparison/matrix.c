@@ -207,14 +207,6 @@ struct cell_reading matrix_reading(const struct fault_matrix *matrix, guint set,
     return (struct cell_reading){measure, matrix_estimate(matrix, set, variant, measure), waits_longer || hides_stop};
 }
 
-bool matrix_has_cost(const struct fault_matrix *matrix, enum matrix_measure cost)
-{
-    for (guint variant = 0; variant < matrix->variants; variant++)
-        if (!isnan(matrix_estimate(matrix, matrix->calm, variant, cost).centre))
-            return true;
-    return false;
-}
-
 struct json_object *matrix_prediction(const struct fault_matrix *matrix, guint set, guint variant,
                                       enum matrix_measure measure)
 {

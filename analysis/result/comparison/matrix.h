@@ -99,8 +99,6 @@ static inline bool measure_is_loss(enum matrix_measure measure)
 {
     return measure == MATRIX_LOST || measure == MATRIX_ERASED || measure == MATRIX_FORGOTTEN;
 }
-/* Whether any variant has this cost. A real broker has no bytes or fsyncs. */
-bool matrix_has_cost(const struct fault_matrix *matrix, enum matrix_measure cost);
 /* The simulator's `estimate` for a cell of a real broker, and whether it `agrees`. NULL: there is none. */
 struct json_object *matrix_prediction(const struct fault_matrix *matrix, guint set, guint variant,
                                       enum matrix_measure measure);
@@ -143,6 +141,8 @@ char *matrix_set_clause(const struct fault_matrix *matrix, guint set);
 char *matrix_set_words(const struct fault_matrix *matrix, guint set);
 /* "not in rabbitmq-4.2", or "". */
 char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant);
+/* "active does not exist in rabbitmq-4.2". NULL: the broker has all designs. */
+char *matrix_lacking_words(const struct fault_matrix *matrix);
 /* "4.1 s", "≥ 10 s" or "?". The value is not rounded across a target of `point`. */
 char *matrix_number_words(struct json_object *point, enum measure_unit unit, struct interval value);
 /* Without the unit, and with one decimal below ten: "0.3", "2.8" or "11". */

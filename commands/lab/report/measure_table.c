@@ -3,7 +3,6 @@
 #include <math.h>
 
 #include "analysis/figure/figure.h"
-#include "analysis/report/matrix/report_matrix.h"
 #include "analysis/text/numbers.h"
 #include "commands/lab/report/report.h"
 

@@ -146,7 +146,7 @@ void example_json(struct json *json, const struct sweep *sweep);
 
 /* ---- matrix_provisional.c ---- */
 
-/* For resume_run(). Its function is NULL if nobody watches a table. */
+/* For resume_run(). Its function is NULL unless a table is watched. */
 struct round_watcher provisional_watcher(struct sweep *sweep);
 void provisional_erase(struct sweep *sweep);
 

@@ -3,7 +3,7 @@
 #include "analysis/measures/series/timeline.h"
 #include "analysis/result/json.h"
 #include "commands/lab/run/matrix_cells.h"
-#include "commands/study/runs/single_run.h"
+#include "commands/study/runs/runs.h"
 
 enum { DOTS_MAX = 1000 }; /* of each variant; a plot is about that many pixels wide */
 
@@ -35,8 +35,7 @@ static void waits_append(GString *csv, const struct cell *cell, guint64 seed)
     g_autofree struct dots *dots = g_new0(struct dots, 1);
     dots->from_ns = scenario_publish_warm_up_ns(scenario);
     dots->period_ns = (scenario->duration_ns - dots->from_ns) / DOTS_MAX + 1;
-    const struct run_detail detail = {.only_measures = true, .job_ended = job_note, .context = dots};
-    run_result_free(run_within(cell->experiment->shape, seed, FALSE, G_MAXUINT64, detail, &(gint64){0}));
+    run_visit_jobs(cell->experiment->shape, seed, job_note, dots);
     for (const struct dot *dot = dots->all; dot < dots->all + DOTS_MAX; dot++) {
         if (!dot->exists)
             continue;

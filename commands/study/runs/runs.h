@@ -3,6 +3,7 @@
 #ifndef CRASHQ_STUDY_RUNS_H
 #define CRASHQ_STUDY_RUNS_H
 
+#include "analysis/jobs/jobs.h"
 #include "analysis/measures/expect/expect.h"
 #include "analysis/measures/measures.h"
 #include "analysis/result/result.h"
@@ -100,6 +101,8 @@ typedef void action_watcher(void *context, int64_t time_ns, const struct action 
 /* Like run_one_bounded(), and calls `applied` after each action. */
 struct run_result *run_one_watched(const struct world_shape *shape, guint64 seed, guint64 events_max,
                                    action_watcher *applied, void *context);
+/* Runs a seed only to call `job_ended` for each of its jobs. */
+void run_visit_jobs(const struct world_shape *shape, guint64 seed, job_visitor *job_ended, void *context);
 /* Drops the details that only a few runs need, or moves them to `details`. */
 void run_compact(struct experiment *experiment, struct run_result *result, bool keeps_details);
 void run_result_free(struct run_result *result);
