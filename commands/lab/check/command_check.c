@@ -165,13 +165,13 @@ static const char about[] =
     "pass only if the search exercised every fault and queue policy in the scenario. Other expectations are UNSURE.\n"
     "Before they pass, the scenario is also run with up to 100 seeds. A failing seed fails the check.\n"
     "\n"
-    "With --replication, it prints the fewest faults that lose, duplicate or reorder a message in each design.";
+    "With --replication, it says whether each design can lose, duplicate or reorder a message, and with which fault.";
 
 #define OPTIONS struct check_command_options
 static const struct option_row rows[] = {
     {ARGUMENTS("FILE", request.input.files)},
     OPTIONS_INPUT(request.input),
-    {"replication", "LIST", "a table of the fewest faults that harm a message in these designs, such as all",
+    {"replication", "LIST", "say whether these designs, such as all, can lose, duplicate or reorder a message",
      STRING(request.input.replication)},
     OPTION_MODEL,
     OPTIONS_NO_BROKER(request.input.sets),

@@ -167,15 +167,21 @@ static double cost_report(const struct pool *pool, guint64 steps, guint64 all_st
     return forecast_share(&runner->forecast, sample);
 }
 
+static char *runs_text(guint64 done, guint64 whole)
+{
+    if (whole == RUNNER_ENDLESS)
+        return g_strdup_printf("%" G_GUINT64_FORMAT " runs", done);
+    return g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, whole);
+}
+
 /* Called with the mutex. Stored records take no time, so only the performed tasks give the pace. */
 static void pool_show(const struct pool *pool)
 {
     struct runner *runner = pool->runner;
     const struct work *work = pool->work;
     guint64 done = runner->done, whole = runner->expected;
-    g_autofree char *text = work->progress != NULL
-                                ? work->progress(work->context, done, whole)
-                                : g_strdup_printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs", done, whole);
+    g_autofree char *text =
+        work->progress != NULL ? work->progress(work->context, done, whole) : runs_text(done, whole);
     guint64 steps = runner->performed * TASK_STEPS + (guint64)runner->underway, all_steps;
     if (whole == RUNNER_ENDLESS || !g_uint64_checked_mul(&all_steps, runner->performed + whole - done, TASK_STEPS))
         all_steps = 0;

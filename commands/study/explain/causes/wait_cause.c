@@ -10,9 +10,9 @@
 #include "sim/scenario/profiles/setting_names.h"
 
 enum {
-    RELAXED = 10,     /* a timeout is divided by this, and a window is multiplied */
-    WAITS_MAX = 6,    /* a wait that is this many times as long as a timeout has another reason */
-    SUSPECTS_MAX = 8, /* each takes up to two reruns */
+    RELAXED = 10,      /* a timeout is divided by this, and a window is multiplied */
+    WAITS_MAX = 6,     /* a wait that is this many times as long as a timeout has another reason */
+    SUSPECTS_MAX = 12, /* each takes up to two reruns */
 };
 
 struct suspect { /* the groups or queues that have the same value for a key change together */
@@ -48,12 +48,13 @@ void wait_cause_free(struct wait_cause *cause)
 
 /* ---- the suspects ---- */
 
-/* A timeout can begin before the wait, but a far longer one cannot have expired. A backoff may not reach its end. */
+/* A timeout that is longer than the wait has not expired, so it is no cause, even if a shorter one would help. But a
+ * backoff may not reach its end, and a claim begins with the job, before its wait. */
 static bool timeout_fits(const struct setting *setting, const char *value, double wait_s, double added_s)
 {
     const struct tree_node *misses = tree_get(setting->map, "misses");
     double timeout_s = in_seconds(durations_longest_ns(value));
-    bool can_expire = timeout_s <= 2 * wait_s || strstr(value, "..") != NULL;
+    bool can_expire = timeout_s <= wait_s || strstr(value, "..") != NULL || setting->key->place == IN_DEDUPE;
     return can_expire && timeout_s * (misses != NULL ? g_ascii_strtod(misses->text, NULL) : 1) * WAITS_MAX >= added_s;
 }
 
