@@ -5,7 +5,7 @@
 #include "analysis/result/comparison/matrix.h"
 #include "sim/scenario/yaml/text_file.h"
 
-enum { DEFAULT_COLUMNS = 100, GAP = 2, PROSE_WIDTH_MIN = 24, HEAD_LINES = 3 };
+enum { DEFAULT_COLUMNS = 100, GAP = 2, PROSE_WIDTH_MIN = 24, HEAD_LINES = 3, HEAD_WIDTH_MAX = 32 };
 
 gsize text_width(const char *text)
 {
@@ -50,14 +50,22 @@ static bool is_failure(const char *verdict)
 
 /* ---- the texts ---- */
 
-/* A variant's name breaks after its last hyphen, because its cells are much narrower. */
+/* The length of the upper line of a head. A variant's name breaks after its last hyphen, because its cells are much
+ * narrower, and a long head of names at a space. */
+static gsize head_break(const char *head, bool of_variant)
+{
+    if (!of_variant && strlen(head) <= HEAD_WIDTH_MAX)
+        return 0;
+    const char *last = of_variant ? strrchr(head, '-') : g_strrstr_len(head, HEAD_WIDTH_MAX, " ");
+    return last != NULL ? (gsize)(last + 1 - head) : 0;
+}
+
 static void head_fill(const struct layout *layout, guint column)
 {
     g_auto(GStrv) parts = cell_parts(layout, 0, column);
     GStrv *lines = (GStrv *)layout->lines->pdata;
-    const char *hyphen = is_variant(layout, column) ? strrchr(parts[0], '-') : NULL;
     bool has_two_lines = !is_variant(layout, column) && *parts[1] != '\0';
-    gsize upper = has_two_lines ? strlen(parts[0]) : hyphen != NULL ? (gsize)(hyphen + 1 - parts[0]) : 0;
+    gsize upper = has_two_lines ? strlen(parts[0]) : head_break(parts[0], is_variant(layout, column));
     lines[0][column] = g_strndup(parts[0], upper);
     lines[1][column] = g_strdup(has_two_lines ? parts[1] : parts[0] + upper);
     lines[2][column] = g_strdup(has_two_lines ? "" : parts[1]);

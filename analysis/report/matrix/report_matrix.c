@@ -224,6 +224,21 @@ static GPtrArray *failed_variants(const struct fault_matrix *matrix)
     return names;
 }
 
+/* The plot and the tables go first, where no heading can hide them. A choice has a table of candidates instead. */
+static void tables_add(struct subject *subject, const struct fault_matrix *matrix, bool is_choice)
+{
+    GPtrArray *blocks = subject->report->blocks;
+    guint first = blocks->len;
+    if (!is_choice)
+        figure_add(subject, (struct figure_wish){.kind = "waits", .lead = "", .wide = true});
+    matrix_overview_add(subject->report, matrix);
+    matrix_cells_add(subject, matrix);
+    if (is_choice)
+        report_details_from(subject->report, first);
+    for (guint i = first; i < blocks->len; i++)
+        g_ptr_array_insert(blocks, 0, g_ptr_array_steal_index(blocks, blocks->len - 1));
+}
+
 void report_of_matrix(struct subject *subject)
 {
     const struct fault_matrix matrix = fault_matrix_read(subject->result);
@@ -246,14 +261,8 @@ void report_of_matrix(struct subject *subject)
         report_add(subject->report, BLOCK_ANSWER, "%s", agreement);
     shortening_say(subject);
     subject->report->concluded = true; /* unlike report_conclude(), it keeps all findings of a gate */
-    if (!is_choice)
-        figure_add(subject, (struct figure_wish){.kind = "waits", .lead = "", .wide = true});
-    guint first = subject->report->blocks->len;
-    matrix_overview_add(subject->report, &matrix);
-    matrix_cells_add(subject, &matrix);
-    if (is_choice) /* the candidates' table sums them up */
-        report_details_from(subject->report, first);
-    else if (!is_gate)
+    tables_add(subject, &matrix, is_choice);
+    if (!is_choice && !is_gate)
         matrix_timeouts_say(subject->report, &matrix);
     gaps_add(subject->report, &matrix);
     majority_cell_add(subject->report, &matrix);
