@@ -151,6 +151,9 @@ int figure_waits(struct drawing *drawing, const struct results *results)
     g_autofree char *designs = matrix_designs_words(&matrix);
     if (*designs != '\0')
         figure_note(drawing, "%s", designs);
+    g_autofree char *lacking = matrix_lacking_words(&matrix);
+    if (lacking != NULL)
+        figure_note(drawing, "%c%s.", g_ascii_toupper(*lacking), lacking + 1);
     matrix_notes_add(drawing, &matrix);
     return status;
 }

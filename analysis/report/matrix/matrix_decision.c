@@ -274,6 +274,13 @@ static void others_append(GString *text, const struct decision *decision, const 
     }
 }
 
+static void lacking_designs_append(GString *text, const struct fault_matrix *matrix)
+{
+    g_autofree char *clause = matrix_lacking_words(matrix);
+    if (clause != NULL)
+        g_string_append_printf(text, "%s%s", text->len > 0 ? "; " : "", clause);
+}
+
 /* ---- the third sentence: what separates the chosen variants ---- */
 
 static void tie_append(GString *text, const struct decision *decision)
@@ -328,6 +335,7 @@ void matrix_decision_add(struct report *report, const struct fault_matrix *matri
     choice_append(text, &decision, best);
     sentence_add(report, text);
     others_append(text, &decision, best);
+    lacking_designs_append(text, matrix);
     sentence_add(report, text);
     tie_append(text, &decision);
     sentence_add(report, text);

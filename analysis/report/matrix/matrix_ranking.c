@@ -119,6 +119,17 @@ static void choose(const struct decision *decision)
     }
 }
 
+/* A design that the profile's broker lacks is no choice, unless there is no other. */
+static void lacking_designs_remove(const struct decision *decision)
+{
+    bool any_exists = false;
+    FOR_STANDINGS(one, decision)
+        any_exists |= matrix_unsupported_by(decision->matrix, one->variant) == NULL;
+    for (guint i = decision->standings->len; any_exists && i-- > 0;)
+        if (matrix_unsupported_by(decision->matrix, g_array_index(decision->standings, struct standing, i).variant))
+            g_array_remove_index(decision->standings, i);
+}
+
 struct decision decision_make(const struct fault_matrix *matrix)
 {
     struct decision decision = {matrix, g_array_new(FALSE, FALSE, sizeof(struct standing)), matrix_main_set(matrix)};
@@ -129,6 +140,7 @@ struct decision decision_make(const struct fault_matrix *matrix)
         if (standing.tested > 0 || standing.keys[BY_LOSSES] > 0)
             g_array_append_val(decision.standings, standing);
     }
+    lacking_designs_remove(&decision);
     choose(&decision);
     return decision;
 }

@@ -79,6 +79,22 @@ char *matrix_variant_remark(const struct fault_matrix *matrix, guint variant)
     return profile != NULL ? g_strconcat("not in ", profile, NULL) : g_strdup("");
 }
 
+char *matrix_lacking_words(const struct fault_matrix *matrix)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    const char *profile = NULL;
+    for (guint variant = 0; variant < matrix->variants; variant++) {
+        if (matrix_unsupported_by(matrix, variant) == NULL)
+            continue;
+        profile = matrix_unsupported_by(matrix, variant);
+        g_ptr_array_add(names, (char *)matrix_variant(matrix, variant));
+    }
+    if (profile == NULL)
+        return NULL;
+    g_autofree char *list = list_words(names);
+    return g_strdup_printf("%s do%s not exist in %s", list, names->len == 1 ? "es" : "", profile);
+}
+
 /* ---- numbers ---- */
 
 /* Formats the bound that proves an impact: the upper bound of a share, and the lower bound of anything else. */
