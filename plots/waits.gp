@@ -5,7 +5,7 @@
 #   $jobs                variant sent wait lost; with example_title, fault_begin, fault_end, sent_axis, sent_title, wait_axis, wait_title
 #   $longest             row variant mean least most harmed; with remark[] for each of its lines, failures_title, longest_axis, longest_title
 
-bold = kind eq "svg" ? sprintf("Helvetica:Bold,%g", em) : sprintf("Helvetica Bold,%g", em / point)
+bold = sprintf("Helvetica Bold,%g", kind eq "svg" ? em : em / point)
 alarm = "#B00000"
 beside = has_example && width >= 50 * em
 eval measure_legend

@@ -338,14 +338,20 @@ pageTest("the player shows each partition with its group, and steps to each lost
 const splitCell = (page) => page.locator(".matrix tr", { hasText: "producers-split" }).locator("button").nth(1);
 
 pageTest("the demo's table prints the numbers of the terminal", "demo.html", async (page) => {
-  const rows = String(spawnSync(CRASHQ, ["report", "demo"]).stdout).split("\n").filter((line) => /\|.*%/.test(line));
+  const text = String(spawnSync(CRASHQ, ["report", "demo"]).stdout);
+  const rows = [...text.slice(text.indexOf("\nno failure")).matchAll(/^\S.*?((?: +(?:lost )?[\d.]+){4})(?: {2}|$)/gm)];
   const paper = (await printed(page)).replace(/\s+/g, " ");
   assert.equal(rows.length, 12);
-  for (const row of rows) {
-    const [name, ...cells] = row.split("|").map((cell) => cell.trim().replace(/ +/g, " "));
-    assert.ok(paper.includes(name) && paper.includes(cells.join(" ")), row);
+  for (const [row, cells] of rows) assert.ok(paper.includes(cells.replace(/ +/g, " ")), row);
+  assert.match(paper, /To lose nothing.* Loss .* Availability .* Latency .* Cost .*Longest wait/);
+});
+
+pageTest("the demo opens with its decision and its plot", "demo.html", async (page) => {
+  for (const viewport of [DESKTOP, PHONE]) {
+    await page.setViewportSize(viewport);
+    const [decision, plot, table] = await Promise.all([".conclusion", "figure", ".matrix"].map((part) => page.locator(part).first().boundingBox()));
+    assert.ok(decision.y < plot.y && plot.y - decision.y < viewport.height && plot.y < table.y);
   }
-  assert.match(paper, /100 % available .*lost messages/);
 });
 
 pageTest("a cell's command gives the numbers of its worst seed in an empty folder", "demo.html", async (page) => {
@@ -356,7 +362,7 @@ pageTest("a cell's command gives the numbers of its worst seed in an empty folde
   await dialog.getByText("Copied").waitFor();
   const { seed, scorecard } = pasted(await page.evaluate(() => navigator.clipboard.readText()));
   assert.ok(scorecard.lost.value > 0);
-  assert.match(await dialog.innerText(), new RegExp(`95 % interval.\\sseed ${seed}\\nlost\\t.*\\t${scorecard.lost.value}\\n`));
+  assert.match(await dialog.innerText(), new RegExp(`95 % interval.\\sseed ${seed}\\n(longest .*\\n)+lost\\t.*\\t${scorecard.lost.value}\\n`));
 });
 
 pageTest("a keyboard opens a cell, stays in it, and returns to it", "demo.html", async (page) => {
@@ -376,11 +382,14 @@ pageTest("a keyboard opens a cell, stays in it, and returns to it", "demo.html",
 pageTest("a dark phone names the hidden designs, and keeps the names of the rows", "demo.html", async (page) => {
   await page.emulateMedia({ colorScheme: "dark" });
   await assertFits(page, { width: 390, height: 844 });
-  await page.getByText(/^Scroll for .*quorum →$/).waitFor();
-  await page.locator(".matrix .scroll").evaluate((scroll) => { scroll.scrollLeft = scroll.scrollWidth; });
-  await page.getByText(/^Scroll for ← active[^→]*$/).waitFor();
-  assert.ok((await page.getByRole("rowheader", { name: "producers-split" }).boundingBox()).x >= 0);
-  if (SHOTS) await page.locator(".matrix").screenshot({ path: `${SHOTS}/table-phone.png` });
+  for (const [index, row] of ["failures that lost messages", "producers-split"].entries()) {
+    const table = page.locator(".matrix").nth(index);
+    await table.getByText(/^Scroll for .*quorum.* →$/).waitFor();
+    await table.locator(".scroll").evaluate((scroll) => { scroll.scrollLeft = scroll.scrollWidth; });
+    await table.getByText(/^Scroll for ← active[^→]*$/).waitFor();
+    assert.ok((await table.getByRole("rowheader", { name: row }).boundingBox()).x >= 0);
+    if (SHOTS) await table.screenshot({ path: `${SHOTS}/table-${index + 1}-phone.png` });
+  }
   await assertReadable(page, { runOnly: ["color-contrast"] });
 });
 
