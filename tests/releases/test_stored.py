@@ -40,6 +40,7 @@ def test_a_comparison_with_an_unknown_availability_opens(crashq, stored):
 # ---- rate files of 0.7.0
 
 UNITS = {"counts": "1/row", "uneven": "1/row", "times60": "1/min", "thousands": "1/s", "hours": "1/h", "title": "1/min", "clear": None}
+OLD_CLIENTS = "--set=producers.web.retry.wait=before-attempt", "--set=consumers.worker.retry.wait=before-attempt"  # the default until 0.10.0
 
 
 @pytest.mark.parametrize("name, unit", UNITS.items())
@@ -49,7 +50,7 @@ def test_a_rate_file_keeps_the_load_that_its_release_read(crashq, stored, name, 
     assert json.loads(crashq("replay", "old", "--json").stdout)["identical"]
     said = crashq("run", "old/scenario.yaml", "--out", "new").stderr
     assert re.findall("added 'rate-unit: (.*?)'", said) == ([unit] if unit else [])
-    crashq("run", "new/scenario.yaml", "--out", "newer")
+    crashq("run", "new/scenario.yaml", *OLD_CLIENTS, "--out", "newer")
     assert crashq.result("newer")["fingerprint"] == crashq.result("old")["fingerprint"]
 
 
@@ -68,7 +69,7 @@ def test_each_variant_keeps_the_unit_of_its_own_file(crashq, stored):
     stored("7cddf656/cases/rates/variants")
     assert_opens(crashq, "old")
     crashq("compare", "old/scenario.yaml", "--runs", 2, "--out", "new")
-    crashq("compare", "new/scenario.yaml", "--runs", 2, "--out", "newer")
+    crashq("compare", "new/scenario.yaml", *OLD_CLIENTS, "--runs", 2, "--out", "newer")
     for variant in "abcd":
         assert crashq.result(f"newer/{variant}")["fingerprint"] == crashq.result(f"old/{variant}")["fingerprint"]
 
@@ -229,6 +230,6 @@ def test_a_failed_gate_keeps_its_findings(crashq, stored):
 
 def test_a_check_of_all_designs_keeps_its_counterexamples(crashq, stored):
     stored("0eb698f15/results/check-designs")
-    assert "A message can be lost with passive-async" in crashq("report", "old").stdout
+    assert "A message can be lost with active and passive-async" in crashq("report", "old").stdout
     assert " is lost" in crashq("trace", "old/passive-async-lost").stdout
     assert json.loads(crashq("replay", "old/passive-async-lost", "--json", status=1).stdout)["reproduced"]

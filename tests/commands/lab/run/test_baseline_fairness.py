@@ -58,7 +58,7 @@ def test_the_standard_failures_come_with_those_of_the_file(crashq):
 
 
 LABELS, BILLING = "  labels: {replication: quorum}\n", "  billing: {replication: quorum}\n"
-PARCELS = f"""cluster: {{nodes: 3}}
+PARCELS = f"""cluster: {{nodes: 3, routing: forward}}
 queues:
 {LABELS}{BILLING}producers:
   depot: {{queue: labels, rate: 6/s}}
@@ -117,4 +117,4 @@ def test_the_hint_of_a_failed_gate_runs_the_worse_cell(crashq):
 
 def test_an_accepted_replication_covers_the_keys_that_it_implies(crashq):
     result = gate(crashq, SHOP, SHOP.replace("quorum", "passive-async"), "--accept", "queues.orders.replication", status=0)
-    assert [change["accepted"] for change in result["changes"]] == [True] * 3
+    assert {change["key"]: change["accepted"] for change in result["changes"]} == {"queues.orders.replication": True, "queues.orders.confirm-after": True}

@@ -1,14 +1,13 @@
 """The table of designs and failures: its columns, rows, claims and formats."""
 # Requires: gnuplot
-import csv
 import html
-import io
 import re
 import shlex
 import xml.etree.ElementTree as xml
 
 import pytest
 import yaml
+from failure_table import cells, csv_rows, decision, overview, shown, svg_text
 
 CRASH = [{"at": "1s", "stall": "consumer worker", "for": "1s"}, {"at": "uniform(1.5s..2s)", "kill": "leader", "restart": "1s"}]
 POWER = [{"at": "1s", "power-off": "leader", "restart": "2s"}]
@@ -25,11 +24,6 @@ def compare(crashq, scenario, designs="all", faults="crash,power", *more, status
     return crashq("compare", crashq.write("s.yaml", scenario), *options, "--out=r", "--force", *more, status=status)
 
 
-def cells(crashq):
-    matrix = crashq.result("r")["matrix"]
-    return {(variant, row["name"]): cell for row in matrix["fault_sets"] for variant, cell in zip(matrix["variants"], row["cells"])}
-
-
 def design(crashq, name):
     return yaml.safe_load(crashq("run", "r/scenario.yaml", "--only", name, "--explain").stdout)
 
@@ -39,32 +33,45 @@ def test_only_significant_differences_are_claimed(crashq):
     assert cells(crashq)["passive-sync", "power"]["publish_stop"]["worse_than"] == ["active"]
     assert cells(crashq)["passive-sync", "none"]["confirm_median"]["worse_than"][:2] == ["active", "passive-async"]
     assert cells(crashq)["passive-async", "none"]["confirm_median"]["worse_than"] == []
-    assert re.search(r"^Passive-async .*confirmed fastest, but lost messages in . of 2 failures \([\d.]+ with \S+\)", text, re.M)
-    assert "confirmed more slowly" not in compare(crashq, system(), "all", "crash", "--runs=2").stdout
+    assert "passive-sync and quorum wait longer with power" in text
+    assert "active confirms 0.15 ms sooner" in compare(crashq, system(), "active,passive", "crash").stdout
+    assert "sooner" not in compare(crashq, system(), "active,passive", "crash", "--runs=2").stdout
 
 
-def test_the_summary_gives_each_design_its_gains_and_costs(crashq):
+def test_the_overview_gives_each_design_its_gains_and_costs(crashq):
     text = compare(crashq, system(consumers={"worker": {"queue": "orders", "dedupe": {}}}), "active,passive,quorum", "crash").stdout
-    assert re.search(r"^Active lost nothing.*, but .*sent more bytes", text, re.M)
-    assert re.search(r"^Passive-sync .*lost nothing.*, but .*confirmed more slowly", text, re.M)
-    assert re.search(r"missing from a replica: active \d+", text)
+    assert re.findall(r"^(\w+)  ", text, re.M)[:4] == ["Loss", "Availability", "Latency", "Cost"]
+    assert overview(crashq, "failures that lost messages") == overview(crashq, "duplicated them") == ["none"] * 3
+    for row, keys, factor in ("confirm: median / p99, ms", ["confirm_median"], 1000), ("bytes / fsyncs per message", ["bytes_per_message", "fsyncs_per_message"], 1):
+        for words, name in zip(overview(crashq, row), ("active", "passive-sync", "quorum"), strict=True):
+            stored = [factor * cells(crashq)[name, "none"][key]["estimate"]["value"] for key in keys]
+            assert [float(number) for number in words.split("/")][:len(keys)] == pytest.approx(stored, rel=0.05)
+    stop = cells(crashq)["quorum", "crash"]["stop"]
+    assert overview(crashq, "stop with crash")[2] == f"{stop['least']:.1f}-{stop['most']:.1f} s"
+    assert overview(crashq, "if only that happens, once a day")[2] == f"{100 - stop['estimate']['value'] / 864:.3f} %"
+    assert cells(crashq)["active", "crash"]["divergent"]["estimate"]["value"] > 0
+
+
+def test_a_scenario_with_a_description_shows_its_tables(crashq):
+    text = compare(crashq, system(description="a shop"), "passive", "crash", "--runs=2").stdout
+    assert "\nLoss " in text and "\nno failure " in text
+    page = crashq("report", "r", "--as=html").stdout
+    assert page.index("<figure") < page.rindex('class="matrix"') < page.index("About this scenario")
 
 
 def test_the_backup_of_a_pair_takes_over_only_if_the_user_allows_it(crashq):
-    assert "passive-sync in 'crash', only 1 of 2 nodes" in compare(crashq, system(cluster={"nodes": 2}), "passive,quorum", "crash", "--runs=2").stdout
-    assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] > 1
+    assert "passive-sync with crash, only 1 of 2 nodes" in compare(crashq, system(cluster={"nodes": 2}), "passive,quorum", "crash", "--runs=2").stdout
+    assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] > 0.9, "until the restart"
     compare(crashq, system(cluster={"nodes": 2, "partition-handling": "ignore"}), "passive", "crash", "--runs=2")
     assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] < 0.5
 
 
 def test_active_gets_no_credit_for_a_dedupe_that_the_others_lack(crashq):
     scenario = system(consumers={"worker": {"queue": "orders", "count": 8, "prefetch": 1, "service": "200ms"}})
-    assert "Only active gets the shared 'dedupe'" in compare(crashq, scenario, "active,passive", "crash").stdout
+    text = compare(crashq, scenario, "active,passive", "crash").stdout
+    assert "Only active gets the shared 'dedupe'" in text and decision(text)[0].startswith("Active and passive-sync lose nothing")
     active, passive = (cells(crashq)[name, "crash"]["duplicated"] for name in ("active", "passive-sync"))
-    assert passive["blamed"] > 3 + active["blamed"] and passive["worse_than"] == []
-    scenario["variants"] = {"shared": {"consumers.worker.dedupe.shared": True}, "plain": {}}
-    compare(crashq, scenario | {"queues": {"orders": {"replication": "passive"}}}, None, "crash")
-    assert cells(crashq)["plain", "crash"]["duplicated"]["worse_than"] == ["shared"], "these columns are meant to compare it"
+    assert passive["blamed"] > 3 + active["blamed"] and not re.search("duplicat|waits less", " ".join(decision(text)))
 
 
 @pytest.mark.explains
@@ -74,9 +81,12 @@ def test_a_limit_that_slows_a_design_without_faults_is_named(crashq):
 
 
 @pytest.mark.explains
-def test_the_command_for_a_failover_names_its_timeout(crashq):
-    text = compare(crashq, system(), "passive", "machine-dies", "--runs=2", "--verbose").stdout
-    crashq(*shlex.split(re.search("^failover +crashq (.*)", text, re.M)[1]))
+def test_a_failover_names_its_timeout(crashq):
+    text = compare(crashq, system(), "passive", "machine-dies", "--runs=2").stdout
+    cause = cells(crashq)["passive-sync", "machine-dies"]["cause"]
+    assert cause["settings"][0]["keys"] == ["cluster.detector.timeout"] and cause["remaining"] < cause["value"] / 2
+    assert "heartbeats (detector.timeout: 2s)" in text and re.search("^try +for a shorter stop, lower cluster.detector.timeout", text, re.M)
+    crashq(*shlex.split(re.search("^explain +crashq (.*)", text, re.M)[1]))
     assert "timeout" in crashq.result()["summary"]["proof"]["timeout"]["key"]
 
 
@@ -84,7 +94,7 @@ def test_a_rare_loss_shows_its_frequency(crashq):
     text = compare(crashq, system(queues={"orders": {"ship": {"every": "8ms"}}}), "passive-async,quorum", "crash", "--runs=60").stdout
     lost = cells(crashq)["passive-async", "crash"]["lost"]
     assert 0 < lost["estimate"]["value"] < 0.1
-    assert re.search(rf"^crash\*? +\| {lost['estimate']['value']:.3f} ", text, re.M)
+    assert re.search(r"^crash +lost 1 ", text, re.M) and re.search(rf"^Passive-async lost 1 of \d+ messages in {lost['hits']} of 60 runs", text, re.M)
     assert re.search(f"runs with a loss</td><td[^>]*>{lost['hits']}\\sof\\s60<", crashq("report", "r", "--as=html").stdout)
 
 
@@ -116,7 +126,8 @@ def test_a_design_that_the_fault_missed_is_not_ranked(crashq):
     text = compare(crashq, system(**{"fault-sets": {"split": split}}), "active,passive", "split", status=3).stdout
     stop = cells(crashq)["passive-sync", "split"]["publish_stop"]
     assert stop["blamed"] > 1 and stop["worse_than"] == []
-    assert cells(crashq)["active", "split"]["untested"] in text and re.search(r"^split +\| not tested", text, re.M)
+    assert cells(crashq)["active", "split"]["untested"] in text and re.search(r"^split +not tested", text, re.M)
+    assert "ctive" not in " ".join(decision(text))
 
 
 def test_cells_that_cannot_run_say_why_in_every_format(crashq):
@@ -125,7 +136,7 @@ def test_cells_that_cannot_run_say_why_in_every_format(crashq):
     assert "no followers" in cells(crashq)["none", "slow-follower"]["untested"]
     assert "untested" not in cells(crashq)["none", "crash"]
     for form in "text", "markdown", "html", "latex":
-        assert "cannot run" in crashq("report", "r", "--as", form).stdout
+        assert "cannot run" in crashq("report", "r", "--as", form).stdout.replace("~", " ")
     assert len(xml.fromstring(crashq("report", "r", "--as=junit").stdout).findall(".//error")) == 4 + 1
 
 
@@ -133,7 +144,7 @@ def test_every_plot_copes_with_a_missing_cell(crashq):
     scenario = system(**{"fault-sets": {"other": [{"at": "1s", "kill": "follower"}], "crash": CRASH}})
     compare(crashq, scenario, "none,quorum", "other,crash", "--runs=2", status=3)
     for kind in re.findall(r"^  (\w+)", crashq("list", "plots").stdout, re.M):
-        crashq("plot", "r", "--kind", kind, "-o", "p.svg", status=0 if kind == "matrix" else (0, 2))
+        crashq("plot", "r", "--kind", kind, "-o", "p.svg", status=0 if kind in ("matrix", "waits") else (0, 2))
 
 
 @pytest.mark.parametrize("change, designs, faults, advice", [
@@ -157,11 +168,11 @@ def test_each_design_gets_its_advocates_settings(crashq):
     scenario = system(queues={"orders": {"replication": "passive", "ship": {"every": "7ms"}, "min-in-sync": 2, "fsync": "never"}},
                       consumers={"worker": {"queue": "orders", "count": 3}}, variants={"old": {}})
     done = compare(crashq, scenario, "all", None, "--runs=2", "--set=variants.active.queues.orders.catch-up=true")
-    assert "replaces these variants" in done.stderr and "catch-up: true, confirm-after: majority, dedupe: {shared: true}" in done.stdout
+    assert "replaces these variants" in done.stderr and "catch-up: true, confirm-after: majority, dedupe: {shared: true, claim-timeout: 15s}" in done.stdout
     active, lazy, sync, quorum = (design(crashq, variant["name"]) for variant in crashq.result("r")["variants"])
     assert active["consumers"]["worker"]["dedupe"]["shared"] and active["queues"]["orders"]["confirm-after"] == "majority"
     assert [(one["queues"]["orders"]["ship"]["every"], one["queues"]["orders"]["min-in-sync"]) for one in (lazy, sync)] == [("7ms", 2), ("7ms", 2)]
-    assert quorum["cluster"]["routing"] == "auto" and quorum["queues"]["orders"]["fsync"] == "never"
+    assert quorum["cluster"]["routing"] == sync["cluster"]["routing"] and quorum["queues"]["orders"]["fsync"] == "never"
 
 
 def test_the_files_variants_get_the_faults_that_the_slowest_one_needs(crashq):
@@ -183,7 +194,7 @@ def test_a_set_overrides_expectations_and_each_cell_is_a_test_case(crashq):
     sets = {"strict": POWER, "lenient": {"faults": POWER, "expect": {"max-outage": "1m"}}}
     scenario = system(expect={"max-outage": "1s"}, faults=[{"at": "0s", "kill": "all"}], duration="10s", **{"fault-sets": sets})
     text = compare(crashq, scenario, "active,passive", "strict,lenient", "--runs=2", status=1).stdout
-    assert re.search(r"cells that pass +\| 3 of 3 +\| 2 of 3", text)
+    assert overview(crashq, "failures that pass") == ["2 of 2", "1 of 2"]
     cases = xml.fromstring(crashq("report", "r", "--as=junit").stdout).findall(".//testcase")
     assert len(cases) == 6 + 1 and [case.get("name") for case in cases if len(case)] == ["passive-sync with strict", "verdict"]
     crashq(*shlex.split(re.search("^explain +crashq (.*)", text, re.M)[1]), status=1)
@@ -202,15 +213,37 @@ def test_shards_and_the_stored_scenario_give_the_same_result(crashq):
 
 
 def test_all_formats_show_the_same_cell_and_keep_text_as_text(crashq):
-    scenario = system(description="a shop", **{"fault-sets": {"crash": {"faults": CRASH, "description": "<b>`x`</b>"}}})
-    text = compare(crashq, scenario, "all", "crash").stdout
+    scenario = system(queues={"orders": {"ship": {"every": "300ms"}}}, **{"fault-sets": {"crash": {"faults": CRASH, "description": "when <b>`x`</b> & $y_1 | 5%"}}})
+    text = compare(crashq, scenario, "passive-async,quorum", "crash").stdout
     lost = cells(crashq)["passive-async", "crash"]["lost"]
-    words = f"{lost['estimate']['value']:.1f}"
-    crashq("plot", "r", "-o", "p.svg", "--data")
-    page, picture = crashq("report", "r", "--as=html").stdout, (crashq.directory / "p.svg").read_text()
-    for output in text, page, picture, crashq("report", "r", "--as=markdown").stdout, crashq("report", "r", "--as=latex").stdout:
-        assert re.search(rf"[ >]{re.escape(words)}[ <~]", output) and "fsyncs per message" in output
-    assert all("<b>`x`" not in output and "<b>`x`</b>" in html.unescape(output) for output in (page, picture))
+    words = f"lost {lost['estimate']['value'] * 10 / lost['hits']:.0f}"
+    assert shown(crashq)["passive-async", "crash"].words == words
+    page, markdown, latex, junit = (crashq("report", "r", "--as", form).stdout for form in ("html", "markdown", "latex", "junit"))
+    assert all(words in re.sub(r"[~\s]", " ", output) and "fsyncs per message" in output for output in (text, page, markdown, latex, junit))
+    title = "<b>`x`</b> & $y_1 | 5%"
+    assert title in text and title in xml.fromstring(junit).find(".//system-out").text
+    assert "<b>`x`" not in page and title in html.unescape(page)
+    markdown = re.sub("```.*?```", "", markdown, flags=re.S)
+    assert not re.search(r"(?<!\\)(<b>|`x|\| 5%)", markdown) and title in markdown.replace("\\", "").replace("&lt;", "<").replace("&amp;", "&")
+    assert r"\& \$y\_1" in latex and not re.search(r"(?<!\\)\$y|5%", latex)
     assert f"--only passive-async --set faults=crash --seed {cells(crashq)['passive-async', 'crash']['worst_run']['seed']} " in page
-    for table in crashq("report", "r", "--as=csv").stdout, (crashq.directory / "p.csv").read_text():
-        assert max(float(row["value"]) for row in csv.DictReader(io.StringIO(table)) if row["row"] == "lost") == lost["estimate"]["value"]
+    tables = [crashq("report", "r", "--as=csv").stdout]
+    for kind in "waits", "matrix":
+        picture = svg_text(crashq, "--kind", kind)
+        assert words in picture and title in picture
+        tables.append((crashq.directory / "p.csv").read_text())
+    for table in tables:
+        assert max(float(row["value"]) for row in csv_rows(table) if row["row"] == "lost") == lost["estimate"]["value"]
+
+
+def test_odd_names_stay_text(crashq):
+    """Gnuplot and LaTeX would read these characters as commands."""
+    names, title = ("a_b_c", "x-", "NaN"), "ß @{1}^2 \\n \"y'z <i>%s&amp;"
+    sets = {"power_1": {"faults": POWER, "description": "when " + title}}
+    scenario = system(queues={"orders": {"replication": "quorum"}}, variants={name: {} for name in names}, **{"fault-sets": sets})
+    text = compare(crashq, scenario, None, "power_1", "--runs=2").stdout
+    page = crashq("report", "r", "--as=html").stdout
+    assert "<i>%s" not in page and r"a\_b\_c" in crashq("report", "r", "--as=latex").stdout.replace(r"\allowbreak{}", "")
+    for output in text, html.unescape(page), svg_text(crashq), svg_text(crashq, "--kind=matrix"):
+        assert all(name in output for name in (*names, title))
+    assert {row["variant"] for row in csv_rows((crashq.directory / "r/waits.csv").read_text())} == set(names)

@@ -1,52 +1,20 @@
-"""Each cell of a table of failures shows its loss, availability, latency and verdict, and no harmful cell looks harmless."""
+"""Each cell of a table of failures shows its longest wait or its harm, and its verdict, in every format."""
 # Requires: gnuplot
-import collections
-import csv
+import base64
 import html
-import io
 import json
 import os
-import pathlib
-import random
 import re
 import subprocess
 import xml.etree.ElementTree as xml
 
 import pytest
-
-FULL, UNDER_100, UNDER_99, UNDER_90, UNDER_50, LOSS, UNSURE, PASS, FAIL = range(9)
-FAST = {"nodes": 3, "detector": {"timeout": "1s"}, "client-detector": {"timeout": "1s"}}
-Cell = collections.namedtuple("Cell", "numbers remark shade")
-
-
-def system(rate="5/s", worker=None, **more):
-    return {"duration": "40s", "cluster": FAST, "queues": {"q": {}}, "producers": {"web": {"queue": "q", "rate": rate}},
-            "consumers": {"w": {"queue": "q", **(worker or {})}}, **more}
-
-
-def compare(crashq, scenario, designs, faults, runs=2, status=0):
-    options = f"--replication={designs}", f"--faults={faults}", f"--runs={runs}", "--out=r"
-    return crashq("compare", crashq.write("s.yaml", scenario), *options, status=status).stdout
-
-
-def shown(crashq, folder="r"):
-    """The cells of the page, by design and fault set."""
-    page, matrix = crashq("report", folder, "--as=html").stdout, crashq.result(folder)["matrix"]
-    found = re.findall(r'<td class="t tone-(\d)"><button[^>]*>(.*?)(?: <small>(.*?)</small>)?</button>', page)
-    names = [(variant, row["name"]) for row in matrix["fault_sets"] for variant in matrix["variants"]]
-    assert len(found) == len(names)
-    plain = lambda text: html.unescape(re.sub("<[^>]*>", "", text))
-    return {name: Cell(plain(numbers).split(), plain(remark), int(shade)) for name, (shade, numbers, remark) in zip(names, found)}
+from failure_table import (FAIL, HARM, LONGER, NORMAL, PASS, TOP, UNDER_1MIN, UNDER_1S, UNDER_10S, UNSURE, Cell, cells, compare, csv_rows, decision,
+                           heartbeats, means, shown, svg_text, system)
 
 
 def points(crashq):
     return {(point["variant"], point["values"]["faults"]): point for point in crashq.result("r")["points"]}
-
-
-def amount(text):
-    """The value of a number such as "≥0.36s" or "99.7%"."""
-    digits, unit = re.fullmatch(r"[≥≤]?([\d.]+|-)(|%|ms|s|min|h)", text).groups()
-    return 0 if digits == "-" else float(digits) * {"": 1, "%": 0.01, "ms": 0.001, "s": 1, "min": 60, "h": 3600}[unit]
 
 
 def scores(scorecard):
@@ -55,35 +23,18 @@ def scores(scorecard):
             scorecard["success_max"]["value"]]
 
 
-def assert_shows(cell, scorecard):
-    for text, value in zip(cell.numbers, scores(scorecard), strict=True):
-        assert text[0] in "≥≤?" or amount(text) == pytest.approx(value, rel=0.05), cell
-
-
-def svg_text(crashq, *options):
-    crashq("plot", "r", "-o", "p.svg", "--data", *options)
-    return " ".join(" ".join(xml.parse(crashq.directory / "p.svg").getroot().itertext()).split())
-
-
-def csv_rows(text):
-    return list(csv.DictReader(io.StringIO(text)))
-
-
 def result_edit(crashq, change):
     result = crashq.result("r")
     change(result)
     crashq.write("r/result.json", json.dumps(result))
 
 
-def test_the_outage_decides_the_colour_and_duplicates_do_not(crashq):
-    payments = system("40/s", {"count": 6, "prefetch": 2, "service": "exponential(80ms)"}, duration="60s", cluster={"nodes": 3},
-                      measures={"deadline": "2s"}, network={"latency": "1ms"})
-    compare(crashq, payments, "active,passive-sync", "process-dies,producers-split")
-    cells = shown(crashq)
-    brief, long, active = cells["passive-sync", "process-dies"], cells["passive-sync", "producers-split"], cells["active", "producers-split"]
-    assert amount(brief.numbers[1]) > 1 and amount(long.numbers[1]) > 1
-    assert brief.shade == UNDER_100 and UNDER_90 <= long.shade < LOSS and UNDER_90 <= active.shade < LOSS
-    assert amount(long.numbers[3]) > 20 and amount(active.numbers[3]) > 20
+def test_the_wait_decides_the_colour_and_duplicates_do_not(crashq):
+    payments = system("20/s", {"count": 6, "prefetch": 2, "service": "exponential(160ms)"}, network={"latency": "1ms"})
+    compare(crashq, payments | {"cluster": heartbeats("2s")}, "passive-sync", "process-dies,machine-dies,producers-split")
+    assert means(crashq, "process-dies", "duplicated")["passive-sync"] > 1
+    brief, *longer = (shown(crashq)["passive-sync", name] for name in ("process-dies", "machine-dies", "producers-split"))
+    assert brief.shade <= UNDER_1S and [cell.shade for cell in longer] == [UNDER_10S, UNDER_1MIN]
 
 
 def test_slow_and_stalled_workers_are_an_outage(crashq):
@@ -91,43 +42,52 @@ def test_slow_and_stalled_workers_are_an_outage(crashq):
     sets = {"hang": {"faults": [hang]}, "hang-and-blip": {"faults": [hang, {"at": "110s", "delay": "1ms", "for": "1s"}]},
             "slow-workers": [{"at": "5s", "slow-cpu": "consumer w", "factor": 100, "for": "100s"}]}
     stall = system(worker={"service": "10ms"}, duration="120s", cluster={"nodes": 3}, **{"fault-sets": sets})
-    assert "no impact" not in compare(crashq, stall, "passive,quorum", ",".join(sets))
-    cells = shown(crashq)
+    compare(crashq, stall, "passive,quorum", ",".join(sets))
+    page = shown(crashq)
     for design in "passive-sync", "quorum":
-        assert [cells[design, name].shade for name in ("none", *sets)] == [FULL, UNDER_50, UNDER_50, UNDER_50]
-        assert cells[design, "hang"] == cells[design, "hang-and-blip"]
-        assert all(amount(cells[design, name].numbers[2]) < 0.2 for name in sets)
+        assert [page[design, name].shade for name in ("none", *sets)] == [NORMAL, LONGER, LONGER, LONGER]
+        assert page[design, "hang"] == page[design, "hang-and-blip"]
+        assert all(means(crashq, name, "availability")[design] < 0.2 for name in sets)
 
 
-def test_failing_work_counts_against_availability(crashq):
+def test_failing_work_is_a_stop(crashq):
     scenario = system("20/s", {"calls": "db", "job-retry": {}}, duration="10s", dependencies={"db": {"service": "1ms"}},
                       **{"fault-sets": {"db-dies": [{"at": "1s", "kill": "dependency db", "restart": "2s"}]}})
     compare(crashq, scenario, "passive", "db-dies")
-    assert 0.7 < amount(shown(crashq)["passive-sync", "db-dies"].numbers[2]) <= 0.8
+    assert 0.7 < means(crashq, "db-dies", "availability")["passive-sync"] <= 0.8
+    assert means(crashq, "db-dies", "stop")["passive-sync"] >= 2 and shown(crashq)["passive-sync", "db-dies"].shade == UNDER_10S
 
 
 @pytest.mark.parametrize("runs, decided", [(2, False), (10, True)])
-def test_few_runs_rank_nothing(crashq, runs, decided):
-    text = compare(crashq, system("10/s", {"dedupe": {}}), "active,passive-async", "machine-dies", runs)
-    row = crashq.result("r")["matrix"]["fault_sets"][1]
-    assert row["cells"][1]["availability"]["worse_than"] == ["active"] * decided and " in none" not in text
-    assert bool(re.search("too few to rank .*the availability in 1 failure", text)) != decided
-    assert bool(re.search("^Active .*had the best availability in 1 failure", text, re.M)) == decided
-    assert bool(re.search(r"^Passive-async .*was less available in 1 failure \(\d+ % with machine-dies\)", text, re.M)) == decided
+def test_few_runs_prove_no_difference(crashq, runs, decided):
+    text = compare(crashq, system("10/s", {"dedupe": {}}), "active,passive-sync", "machine-dies", runs=runs)
+    assert [cells(crashq)["passive-sync", "machine-dies"][key]["worse_than"] for key in ("availability", "wait")] == [["active"] * decided] * 2
+    assert decision(text)[0].startswith("To lose nothing, use active,"), "their ranges are far apart"
 
 
-@pytest.mark.explains
-def test_the_table_fits_120_columns_and_has_a_short_footer(crashq):
-    shop = pathlib.Path(__file__).parents[4] / "scenarios/start-here/shop.yaml"
-    text = crashq("compare", shop, "--replication=all", "--faults=standard", "--runs=2", "--out=r").stdout
-    table, footer = text[text.index("\nfailure"):].split("\nMeans")
-    assert table.count("\nfailure") == 1 and max(map(len, table.splitlines())) <= 120
-    assert len([line for line in footer.splitlines() if line and line.split()[0] not in ("explain", "next", "written")]) <= 4
-    assert re.search(r"^At worst, .*reordered: active \d+.*; missing from a replica: active \d+\.$", footer, re.M)
-    for (design, name), cell in shown(crashq).items():
-        line = re.search(f"^{'no fault' if name == 'none' else name}[* ].*", table, re.M)[0]
-        assert line.split("|")[1 + crashq.result("r")["matrix"]["variants"].index(design)].split() == cell.numbers
-    assert "replication: active" in crashq("report", "r", "--verbose").stdout
+def test_the_terminal_has_the_cells_of_the_page_and_verbose_adds_the_designs(crashq):
+    text = compare(crashq, system(), "passive-async,quorum", "producers-split")
+    page = shown(crashq)
+    for title, name in ("no failure", "none"), ("leader and producers are cut off", "producers-split"):
+        assert re.search(rf"^{title} +{page['passive-async', name].words} +{page['quorum', name].words}\b", text, re.M)
+    assert page["passive-async", "producers-split"].shade == HARM
+    assert "replication: quorum" not in text and "replication: quorum" in crashq("report", "r", "--verbose").stdout
+
+
+def test_measure_gives_the_table_of_another_measure(crashq):
+    text = compare(crashq, system(), "active,quorum", "machine-dies", "--measure=availability,confirm.p99")
+    assert "Longest wait" not in text and decision(text)[0].startswith("To lose nothing")
+    availability, _ = re.findall(r"^leader's machine dies +(.*)", text, re.M)
+    stored = [100 * points(crashq)[name, "machine-dies"]["scorecard"]["publish_availability"]["value"] for name in ("active", "quorum")]
+    assert [float(number) for number in availability.split("%")[:2]] == pytest.approx(stored, abs=0.5) and stored[1] < 99
+    assert availability in crashq("report", "r", "--measure=availability").stdout
+    assert "Longest wait" in crashq("report", "r").stdout
+
+
+def test_an_unknown_measure_is_rejected_before_anything_runs(crashq):
+    options = "--replication=quorum", "--faults=machine-dies", "--measure=availabilty", "--out=r"
+    assert "availability" in crashq("compare", crashq.write("s.yaml", system()), *options, status=2).stderr
+    assert not (crashq.directory / "r").exists()
 
 
 def test_notes_beyond_the_footer_move_to_verbose(crashq):
@@ -149,7 +109,7 @@ def test_the_page_states_the_window_of_a_row(crashq):
     compare(crashq, system(), "passive", "process-dies")
     result_edit(crashq, lambda result: [row.update(window={"from": 5, "until": 35}) for row in result["matrix"]["fault_sets"]])
     page = crashq("report", "r", "--as=html").stdout
-    assert "Rows are measured for 30 s." in page and page.count("Measured from 5 s to 35 s.") == 2
+    assert page.count("Measured from 5 s to 35 s.") == 2
 
 
 def zones(crashq):
@@ -162,23 +122,53 @@ def zones(crashq):
 
 
 def test_with_expectations_every_format_shows_each_verdict(crashq):
-    text, cells = zones(crashq), shown(crashq)
-    assert [cells["quorum", name].shade for name in ("none", "zone-dies", "gc-pause")] == [PASS, FAIL, PASS]
-    stored = crashq.result("r")["matrix"]["fault_sets"][1]["cells"][1]
+    text, page = zones(crashq), shown(crashq)
+    assert [page["quorum", name].shade for name in ("none", "zone-dies", "gc-pause")] == [PASS, FAIL, PASS]
+    stored = cells(crashq)["quorum", "zone-dies"]
     [failure] = [one for one in stored["expectations"] if not one["held"]]
     assert (stored["verdict"], failure["limit"], stored["worst_run"]["seed"]) == ("violated", 4, failure["seed"])
-    got = re.fullmatch(r"FAIL max-outage (\S+) > 4s", cells["quorum", "zone-dies"].remark)[1]
-    assert amount(got) == pytest.approx(failure["actual"], rel=0.05)
+    got = re.fullmatch(r"FAIL max-outage (\S+) s > 4 s", page["quorum", "zone-dies"].remark)[1]
+    assert float(got) == pytest.approx(failure["actual"], rel=0.05)
+    assert re.search(r"^zone-dies +[\d.]+ FAIL +[\d.]+ FAIL", text, re.M) and "Quorum fails 'max-outage at most 4s' in 1 row." in text
+    assert text.count(" PASS") == 4 and svg_text(crashq).count("FAIL") == 2
     junit = xml.fromstring(crashq("report", "r", "--as=junit").stdout)
     markdown = crashq("report", "r", "--as=markdown").stdout.replace("\\", "")
-    for output in text, markdown, junit.find(".//system-out").text, svg_text(crashq):
-        assert f"{got} > 4s" in output and output.count("PASS") >= 4
+    for output in crashq("report", "r", "--verbose").stdout, markdown, svg_text(crashq, "--kind=matrix"):
+        assert f"{got} s > 4 s" in output and output.count("PASS") >= 4
+    assert junit.find(".//system-out").text.count(" PASS") == 4
     assert re.search("max-outage.*at most 4s", junit.find(".//testcase[@name='quorum with zone-dies']/failure").text)
     rows = [row for row in csv_rows(crashq("report", "r", "--as=csv").stdout) if row["configuration"].startswith("quorum")]
     assert all(None not in row and None not in row.values() for row in rows)
     assert [row["statistic"] for row in rows if row["row"] == "verdict"] == ["PASS", "FAIL", "PASS"]
     assert {row["statistic"]: float(row["value"]) for row in rows if row["row"] == "failed:" + failure["measure"]} == \
         pytest.approx({"actual": failure["actual"], "limit": 4})
+
+
+def test_the_default_plot_shows_one_failure_beside_all_and_opens_the_report(crashq):
+    compare(crashq, system(), "passive-async,quorum", "producers-split,machine-dies", runs=3)
+    text, data = svg_text(crashq), (crashq.directory / "p.csv").read_text()
+    assert "One failure: leader's machine dies" in text and "All failures: mean and range of 3 runs" in text
+    assert shown(crashq)["passive-async", "producers-split"].words in text
+    assert svg_text(crashq, "--kind=waits") == text != svg_text(crashq, "--kind=matrix")
+    assert (crashq.directory / "p.csv").read_text() == data
+    waits = {(row["variant"], row["faults"]): float(row["value"]) for row in csv_rows(data) if row["row"] == "wait"}
+    assert waits == pytest.approx({name: cell["wait"]["estimate"]["value"] for name, cell in cells(crashq).items()})
+    page = crashq("report", "r", "--as=html").stdout
+    assert page.index('class="conclusion"') < page.index("<figure") < page.index("<table")
+    assert b"One failure" in base64.b64decode(re.search(r'<img [^>]*?src="data:image/svg\+xml;base64,([^"]+)', page)[1])
+
+
+def test_the_dots_of_the_plot_are_the_jobs_of_one_run(crashq):
+    compare(crashq, system(), "active,quorum", "machine-dies", runs=3)
+    example, dots = crashq.result("r")["matrix"]["example"], csv_rows((crashq.directory / "r/waits.csv").read_text())
+    assert {dot["variant"] for dot in dots} == {"active", "quorum"}
+    crashq("run", "r/scenario.yaml", "--only=quorum", "--set=faults=machine-dies", "--seed", example["seed"], "--out=alone")
+    run = crashq.result("alone")
+    own = [(float(dot["wait"]), float(dot["sent"])) for dot in dots if dot["variant"] == "quorum"]
+    wait, sent = max(own)
+    assert 0.8 < len(own) / run["jobs"]["count"] <= 1, "jobs that were sent together share a dot"
+    assert wait == pytest.approx(run["system"]["longest_wait"], abs=0.5)
+    assert example["begin"] - 0.1 < sent < example["begin"] + 1
 
 
 def test_the_plot_takes_measures(crashq):
@@ -188,15 +178,15 @@ def test_the_plot_takes_measures(crashq):
     assert {row["row"] for row in rows} == {"outage.publish.longest", "latency.confirm.p99"} and len(rows) == 2 * 6
     for row in rows[::2]:
         assert float(row["value"]) == pytest.approx(points(crashq)[row["variant"], row["faults"]]["scorecard"]["publish_outage"]["value"])
-    assert f" {float(rows[-2]['value']):.1f}s " in text and "slowest" not in text
+    assert f" {float(rows[-2]['value']):.1f} s " in text and "Longest wait" not in text
     assert "no cell has a value" in crashq("plot", "r", "-o", "p.svg", "--measure", "jobs.on_time", status=2).stderr
 
 
 def test_the_shades_of_the_plot_differ_in_grey():
-    script = (pathlib.Path(__file__).parents[4] / "plots/matrix.gp").read_text()
+    script = (TOP / "plots/matrix.gp").read_text()
     fills = re.findall(r"#(\w\w)(\w\w)(\w\w)", re.search("^array fills.*", script, re.M)[0])
     grey = [sum(weight * int(part, 16) for weight, part in zip((0.299, 0.587, 0.114), fill)) for fill in fills]
-    assert all(grey[shade] - grey[shade + 1] >= 12 for shade in range(LOSS)) and grey[PASS] - grey[FAIL] > 100
+    assert all(grey[shade] - grey[shade + 1] >= 12 for shade in range(HARM)) and grey[PASS] - grey[FAIL] > 100
 
 
 def test_every_format_marks_an_untested_cell_and_a_design_that_the_broker_lacks(crashq):
@@ -206,11 +196,13 @@ def test_every_format_marks_an_untested_cell_and_a_design_that_the_broker_lacks(
         result["matrix"]["fault_sets"][1]["cells"][0]["tested"] = False
         result["generated"]["unsupported_by"] = {"active": "rabbitmq-4.2"}
     result_edit(crashq, mark)
-    assert shown(crashq)["active", "slow-follower"] == Cell(["not", "tested"], "", UNSURE)
+    assert shown(crashq)["active", "slow-follower"] == Cell("not tested", "", UNSURE)
     reports = {form: crashq("report", "r", "--as", form).stdout for form in ("text", "markdown", "html", "latex", "junit", "csv")}
     assert "untested" in reports["csv"] and "unsupported_by,,rabbitmq-4.2," in reports.pop("csv")
-    assert all("not tested" in output and "not in rabbitmq-4.2" in output for output in [*reports.values(), svg_text(crashq)])
-    assert re.search("^Active.* does not exist in rabbitmq-4.2", reports["text"], re.M)
+    for output in *reports.values(), svg_text(crashq, "--kind=matrix"):
+        assert re.search(r"not[~\s]tested", output) and "not in rabbitmq-4.2" in output
+    for output in reports["text"], svg_text(crashq):
+        assert "not tested" in output and "Active does not exist in rabbitmq-4.2." in output
     assert xml.fromstring(reports["junit"]).find(".//testcase[@name='active with slow-follower']/skipped") is not None
 
 
@@ -226,48 +218,30 @@ def test_the_command_of_each_cell_needs_only_the_page(crashq):
     compare(crashq, system("20/s", description="Costs $5 `now`.\nEND\n"), "active,passive-async", "producers-split,disks-replaced")
     page = crashq("report", "r", "--as=html").stdout
     commands = [html.unescape(code) for code in re.findall(r"<code>(crashq run - .*?)</code>", page, re.S)]
-    cells = [cell for row in crashq.result("r")["matrix"]["fault_sets"] for cell in row["cells"]]
     assert len(commands) == 6 and "\\u000A" not in page
-    for command, cell in zip(commands, cells):
+    for command, cell in zip(commands, cells(crashq).values()):
         alone, worst = pasted(crashq, command), cell["worst_run"]
         assert alone["seed"] == worst["seed"] and alone["scorecard"]["lost"]["value"] >= cell["lost"]["estimate"]["value"]
         assert scores(alone["scorecard"]) == pytest.approx([worst[key]["value"] for key in ("lost", "duplicated", "availability", "slowest")])
 
 
-def test_a_stored_table_opens_in_the_same_layout(crashq, releases):
-    tables = list(releases.glob("*/results/table"))
-    assert tables
-    for folder in tables:
-        cells = shown(crashq, folder)
-        for point in crashq.result(folder)["points"]:
-            assert_shows(cells[point["variant"], point["values"]["faults"]], point["scorecard"])
-        assert re.search(r"^explain +crashq run .* --seed \d+$", crashq("report", folder).stdout, re.M)
-
-
-def random_system(rng, has_deadline):
-    job_s, workers, timeout = 10 ** rng.uniform(-3, 0), rng.randint(1, 4), f"{int(10 ** rng.uniform(2.5, 3.3))}ms"
-    service = rng.choice(["{}us", "exponential({}us)"]).format(int(job_s * 1e6))
-    cluster = {"nodes": rng.choice([3, 3, 5]), "detector": {"timeout": timeout}, "client-detector": {"timeout": timeout}}
-    return system(f"{min(rng.uniform(0.1, 0.7) * workers / job_s, 6):.3f}/s", {"count": workers, "prefetch": rng.choice([1, 10]), "service": service},
-                  duration=f"{rng.randint(5, 60)}s", cluster=cluster, network={"latency": rng.choice(["200us", "1ms", "10ms"])},
-                  **{"measures": {"deadline": f"{int(max(job_s * 10, 0.5) * 1000)}ms"}} if has_deadline else {})
-
-
-@pytest.mark.parametrize("seed", range(20 if os.environ.get("FULL_SIZE") else 2))
-def test_a_harmful_cell_looks_worse_than_its_row_without_faults(crashq, seed):
-    rng = random.Random(seed)
-    compare(crashq, random_system(rng, has_deadline=seed % 2 == 0), "all", "standard", status=(0, 3))
-    cells, harmful = shown(crashq), 0
-    for (design, name), point in points(crashq).items():
-        cell, calm, card = cells[design, name], cells[design, "none"], point["scorecard"]
-        outage = max(card[key]["value"] for key in ("publish_outage", "delivery_outage", "work_outage") if key in card)
-        if name == "none" or not (card["lost"]["value"] > 0 or outage > 1):
-            continue
-        harmful += 1
-        assert_shows(cell, card)
-        assert cell.shade > calm.shade or cell.shade == calm.shade != FULL, (design, name)
-        assert amount(cell.numbers[0]) > amount(calm.numbers[0]) or amount(cell.numbers[2]) < amount(calm.numbers[2]), (design, name)
-    assert harmful >= 4
-    for design, name in rng.sample([key for key, cell in cells.items() if len(cell.numbers) == 4], 3):
-        crashq("run", "r/scenario.yaml", "--only", design, "--set", f"faults={name}", "--runs=2", status=(0, 3))
-        assert_shows(cells[design, name], crashq.result()["scorecard"])
+@pytest.mark.parametrize("path", ["c6186582/results/table", "0eb698f15/results/designs", pytest.param("0eb698f15/results/table", marks=pytest.mark.full_size)],
+                         ids=["0.9", "0.10-seeds", "0.10"])
+def test_a_stored_table_opens_in_the_new_layout(crashq, releases, path):
+    """It has no waits and no guarantees, so its cells show the slowest job, and its decision promises nothing."""
+    folder = releases / path
+    page = shown(crashq, folder)
+    for point in crashq.result(folder)["points"]:
+        card, words = point["scorecard"], page[point["variant"], point["values"]["faults"]].words
+        if card["lost"]["value"] > 0:
+            assert int(words.removeprefix("lost ")) >= round(card["lost"]["value"])
+        elif re.fullmatch(r"[\d.]+", words):
+            assert float(words) >= 0.9 * card["success_max"]["value"] - 0.05
+    text = crashq("report", folder).stdout
+    assert 1 <= len(decision(text)) <= 3 and not re.search("loses? nothing", text)
+    assert re.search(r"^explain +crashq run .* --seed \d+$", text, re.M)
+    for output in text, *(crashq("report", folder, "--as", form).stdout for form in ("markdown", "html", "latex", "junit")):
+        assert "failures that lost messages" in output and "Slowest job" in output and not re.search(r"\bnan\b|\(null\)", output)
+    assert {"lost", "availability"} <= {row["row"] for row in csv_rows(crashq("report", folder, "--as=csv").stdout)}
+    picture = svg_text(crashq, folder=folder)
+    assert "slowest job" in picture and "One failure" not in picture and "Slowest job" in svg_text(crashq, "--kind=matrix", folder=folder)

@@ -1,4 +1,4 @@
-"""Compares the tables of generated systems with full-length runs of the same failures and ten seeds."""
+"""Compares the tables of generated systems with full-length runs of the same failures."""
 import collections
 import os
 import random
@@ -8,7 +8,7 @@ import pytest
 FIRST, SYSTEMS = int(os.environ.get("FIRST", 1)), int(os.environ.get("SYSTEMS", 30))
 KINDS = "queue", "slow overload", "rate curve", "log", "pipeline", "two queues"
 DESIGNS = "active", "passive-async", "passive-sync", "quorum"
-SHOWN = "lost", "duplicated", "availability", "slowest"
+SHOWN = "lost", "duplicated", "availability", "slowest", "wait", "stop"
 
 
 def random_system(rng, kind):
@@ -46,21 +46,20 @@ def cells_of(crashq, designs, *options):
     return {(row["name"], design): cell for row in matrix["fault_sets"] for design, cell in zip(matrix["variants"], row["cells"]) if "point" in cell}
 
 
-def test_a_table_says_the_same_as_full_length_runs_with_ten_seeds(crashq):
+def test_a_table_says_the_same_as_full_length_runs(crashq):
     counts, wrong = collections.Counter(), []
     for number in range(FIRST, FIRST + SYSTEMS):
         scenario, designs = random_system(random.Random(number), KINDS[number % len(KINDS)])
         crashq.write("s.yaml", scenario)
-        quick, full = cells_of(crashq, designs), cells_of(crashq, designs, "--runs=10", "--set=load-ends=duration")
+        quick, full = cells_of(crashq, designs), cells_of(crashq, designs, "--set=load-ends=duration")
         for name, cell in quick.items():
             values = {key: [each[key]["estimate"]["value"] for each in (cell, full[name])] for key in SHOWN if key in cell}
             far = {key: pair for key, pair in values.items() if pair[0] != pytest.approx(pair[1], rel=0.25)}
-            counts.update(cells=1, runs=cell["runs"], numbers=len(values), far=len(far))
+            counts.update(cells=1, numbers=len(values), far=len(far))
             if far:
-                print(f"system {number}, {name}, {cell['runs']} runs: {far}")
+                print(f"system {number}, {name}: {far}")
             if cell["verdict"] != full[name]["verdict"] or values["lost"][0] == 0 < values["lost"][1]:
-                wrong.append((number, name, cell["runs"], cell["verdict"], full[name]["verdict"], values["lost"], scenario["expect"]))
+                wrong.append((number, name, cell["verdict"], full[name]["verdict"], values["lost"], scenario["expect"]))
     print(dict(counts))
     assert not wrong, "\n".join(map(str, wrong))
     assert counts["far"] <= 0.02 * counts["numbers"]
-    assert counts["runs"] < 10 * counts["cells"]

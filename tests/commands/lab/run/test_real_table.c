@@ -159,10 +159,10 @@ static void a_shorter_outage_is_marked_in_the_reports(G_GNUC_UNUSED void **state
     assert_true(differs(&table, PAUSE, MATRIX_AVAILABILITY) && differs(&table, PAUSE, MATRIX_SLOWEST));
     assert_false(differs(&table, PAUSE, MATRIX_LOST));
     for (const char *const *format = (const char *const[]){"txt", "md", "xml", NULL}; *format; format++) {
-        assert_report_has(*format, "≠10s");
+        assert_report_has(*format, "≠ 10");
         assert_report_has(*format, "agrees in 2 of 3");
     }
-    assert_report_has("tex", "\\ensuremath{\\neq}10s");
+    assert_report_has("tex", "\\ensuremath{\\neq}~10");
     assert_report_has("csv", "faults = pause\",simulator,,differs");
     stored_json_free(table.result);
 }

@@ -32,7 +32,8 @@ def test_every_failure_reaches_every_design(crashq, seed):
     assert len(points) == (4 - too_many) * (12 + 2 * ("zones" in scenario["cluster"]))
     assert ("active cannot run: an active queue can have at most 5 replicas" in text) == too_many
     assert all(point["struck"]["counted"] == 2 for point in points)
-    assert all(len(line) <= 120 for line in text[text.index("\nfailure"):text.index("\nMeans")].splitlines())
+    tables = [part for part in text.split("\n\n") if "\nLoss " in part or "\nno failure " in part]
+    assert len(tables) == 2 and all(len(line) <= 100 for table in tables for line in table.splitlines())
 
 
 def test_the_follower_of_an_active_queue_is_not_its_leader(crashq):

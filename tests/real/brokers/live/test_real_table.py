@@ -13,6 +13,6 @@ def test_a_file_without_a_profile_gets_its_table_with_predictions(crashq) -> Non
     assert matrix["variants"] == ["quorum"] and len(cells) == matrix["agreement"]["compared"] == 12
     assert matrix["agreement"]["agreeing"] == sum(cell["prediction"]["agrees"] for cell in cells.values())
     assert cells["none"]["prediction"]["agrees"] and cells["machine-dies"]["availability"]["hits"] == 2
-    rows = [line for line in output.splitlines() if " | " in line]
+    rows = next(part for part in output.split("\n\n") if "\nno failure " in part).splitlines()
     assert sum(row.startswith("  simulated") for row in rows) == 12
     assert set(rows) <= set(crashq("report", "r").stdout.splitlines())

@@ -27,7 +27,7 @@ def test_the_standard_table_has_the_designs_of_nats_and_no_cell_passes_without_a
     assert result["matrix"]["variants"] == ["quorum"] and len(cells(result)) == 12
     assert all(not cell["tested"] and cell["verdict"] == "vacuous" and "agrees" not in cell["prediction"] for cell in cells(result).values())
     assert result["matrix"]["agreement"] == {"compared": 0, "agreeing": 0, "share": None}
-    assert done.stdout.count("| not tested") == 12
+    assert done.stdout.count("  not tested") == 12
     assert done.stderr.index("of CPU time") < done.stderr.index("has no result")
 
 
@@ -55,9 +55,11 @@ def test_a_table_needs_no_second_design(crashq) -> None:
 
 def test_the_plot_names_the_broker_and_shows_the_predictions(crashq) -> None:
     table(crashq, "--faults=machine-dies")
-    crashq("plot", "r", "-o", "table.svg")
-    plot = (crashq.directory / "table.svg").read_text()
-    assert plot.count("simulated<") == 2 and "NATS 2.15.3" in plot and "shortened" in plot
+    for kind in "waits", "matrix":
+        crashq("plot", "r", "--kind", kind, "-o", "table.svg")
+        plot = (crashq.directory / "table.svg").read_text()
+        assert "NATS 2.15.3" in plot and "shortened" in plot and "One failure" not in plot
+    assert plot.count("simulated<") == 2
 
 
 def test_nothing_starts_if_no_failure_can_run(crashq) -> None:
