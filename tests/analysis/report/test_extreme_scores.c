@@ -419,7 +419,7 @@ static void a_sweep_of_two_keys_is_shown_with_any_extreme(void **state)
 static void a_table_of_failures_is_shown_with_any_extreme(void **state)
 {
     sample_run(*state, SCENARIO, "compare", "--replication passive-async,quorum --faults process-dies");
-    extremes_check(*state, 0, "matrix tradeoff");
+    extremes_check(*state, 0, "waits matrix tradeoff");
 }
 
 int main(void)

@@ -43,6 +43,7 @@ def test_a_harm_that_only_a_simulation_shows_is_a_yes(crashq):
     assert crashq.result("simulated")["matrix"]["fault_sets"][1]["cells"][0]["lost"]["hits"] > 0
 
 
+@pytest.mark.full_size
 def test_a_search_with_too_few_workers_does_not_contradict_the_simulation(crashq):
     """As in the file of `crashq init`, two workers can reorder messages. The search has only one."""
     workers = {"worker": {"queue": "orders", "count": 2, "service": "exponential(20ms)"}}
