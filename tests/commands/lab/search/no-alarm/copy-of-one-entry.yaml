@@ -1,7 +1,7 @@
 name: a copy replaces a single entry
 seed: 3
 duration: 10s
-cluster: {nodes: 3, sizes: {log-slack: 120B, step-work: 2, step-gap: 2ms}}
+cluster: {nodes: 3, sizes: {log-slack: 120B, step-work: 2, step-gap: 2ms}, routing: forward}
 network: {latency: uniform(0s..23ms)}
 queues: {q1: {replication: quorum}}
 producers: {p1: {queue: q1, every: lognormal(median 16400us p99 4920ms), messages: 5, connect: n2}}

@@ -1,7 +1,7 @@
 name: a delivery fails on its way to a node that is lost
 seed: 20
 duration: 1s
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 network: {latency: uniform(0s..62ms)}
 queues: {q1: {replication: quorum, counted-lost-nodes: all}}
 exchanges: {e1: {type: fanout}}

@@ -30,18 +30,18 @@ queues:
     fsync: {group: 20ms}
     delivery-limit: 2
 producers:
-  p1: {count: 3, queue: q1, rate: 1/s, messages: 560, mandatory: false, retry: {timeout: never}, connect: n5}
+  p1: {count: 3, queue: q1, rate: 1/s, messages: 560, mandatory: false, retry: {timeout: never, wait: before-attempt}, connect: n5}
   p2:
     count: 3
     queue: q2
     every: lognormal(median 40650us p99 12195ms)
     messages: 4
     mandatory: true
-    retry: {timeout: never}
+    retry: {timeout: never, wait: before-attempt}
     connect: n5
 consumers:
-  c1: {queue: q1, prefetch: 1, service: exponential(867ms), double-ack: 4%, connect: n3}
-  c2: {count: 3, queue: q2, service: exponential(197ms), double-ack: 8%}
+  c1: {queue: q1, prefetch: 1, service: exponential(867ms), double-ack: 4%, connect: n3, retry: {wait: before-attempt}}
+  c2: {count: 3, queue: q2, service: exponential(197ms), double-ack: 8%, retry: {wait: before-attempt}}
 faults:
   - {every: exponential(480ms), kill: n1, in-flight: drawn, restart: 3ms}
   - {when: {event: disconnected, nth: 5}, power-off: leader of q1, restart: 370ms}

@@ -20,7 +20,7 @@ producers:
     messages: 710
     mandatory: false
     max-in-flight: 16
-    retry: {timeout: never}
+    retry: {timeout: never, wait: before-attempt}
     connect: n1
 consumers:
   c1:
@@ -32,7 +32,8 @@ consumers:
     reject: {probability: 2%}
     connect: n1
     weight: 4
-  c2: {queue: q1, service: exponential(120ms), ack-every: 2, dedupe: {}, weight: 7}
+    retry: {wait: before-attempt}
+  c2: {queue: q1, service: exponential(120ms), ack-every: 2, dedupe: {}, weight: 7, retry: {wait: before-attempt}}
 faults:
   - {every: exponential(590ms), partition: [[n4, leader of q1], all], for: exponential(1400ms)}
   - {every: 3.167s, from: 0s, disconnect: all}

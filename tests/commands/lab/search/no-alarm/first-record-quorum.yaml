@@ -1,7 +1,7 @@
 name: a power loss takes the first record of the second quorum queue
 duration: 1s
 drain: {for: 55s, heal: none}
-cluster: {nodes: 3, disk: {fsync: 20ms}}
+cluster: {nodes: 3, disk: {fsync: 20ms}, routing: forward}
 queues: {q1: {replication: quorum}, q2: {replication: quorum}}
 producers: {p2: {queue: q2, every: 8ms}}
 faults:

@@ -37,7 +37,7 @@ producers:
     rate: 1/s
     messages: 54
     mandatory: false
-    retry: {timeout: never, backoff: 12ms..100ms}
+    retry: {timeout: never, backoff: 12ms..100ms, wait: before-attempt}
     connect: n2
 consumers:
   c1:
@@ -49,7 +49,7 @@ consumers:
     heartbeat-timers: idle
     after-disconnect: continue
     heartbeats: shared
-    retry: {backoff: 7ms..320ms}
+    retry: {backoff: 7ms..320ms, wait: before-attempt}
 faults:
   - {every: exponential(100ms), kill: leader of q1, in-flight: delivered, restart: exponential(540ms)}
   - {every: exponential(200ms), disconnect: random}

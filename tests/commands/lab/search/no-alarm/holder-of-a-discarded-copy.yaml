@@ -8,9 +8,9 @@ exchanges: {e1: {}}
 bindings:
   - {exchange: e1, queue: q1, routing-key: a.a}
 producers:
-  p2: {exchange: e1, routing-key: a.a, rate: 13/s, messages: 42, retry: {backoff: 9ms..330ms}, connect: n2}
+  p2: {exchange: e1, routing-key: a.a, rate: 13/s, messages: 42, retry: {backoff: 9ms..330ms, wait: before-attempt}, connect: n2}
 consumers:
-  c1: {count: 3, queue: q1, service: exponential(420ms), ack-every: 10, connect: n3, heartbeats: shared}
-  c2: {queue: q1, service: exponential(52ms), ack-every: 2}
+  c1: {count: 3, queue: q1, service: exponential(420ms), ack-every: 10, connect: n3, heartbeats: shared, retry: {wait: before-attempt}}
+  c2: {queue: q1, service: exponential(52ms), ack-every: 2, retry: {wait: before-attempt}}
 faults:
   - {every: exponential(410ms), power-off: all, restart: exponential(58ms), name: power-off2}

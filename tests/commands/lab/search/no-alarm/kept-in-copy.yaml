@@ -21,8 +21,8 @@ producers:
     idempotent: auto
     retry: {backoff: 14ms..84ms, order: random, wait: after-round}
     batch: {linger: 4ms}
-  p2: {count: 2, queue: q1, every: lognormal(median 2000us p99 600ms)}
-consumers: {w1: {queue: q1, service: exponential(106ms), connect: n4}}
+  p2: {count: 2, queue: q1, every: lognormal(median 2000us p99 600ms), retry: {wait: before-attempt}}
+consumers: {w1: {queue: q1, service: exponential(106ms), connect: n4, retry: {wait: before-attempt}}}
 faults:
   - {every: exponential(99ms), from: 500ms, for: exponential(99ms), cut: leader of q1 -> n3}
   - {when: {event: disconnected}, rolling-restart: n3, restart: exponential(25ms)}

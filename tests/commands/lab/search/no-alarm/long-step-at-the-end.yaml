@@ -1,7 +1,7 @@
 name: a step of a slow processor ends just after the run
 seed: 1098
 duration: 2s
-cluster: {nodes: 5}
+cluster: {nodes: 5, routing: forward}
 queues: {q1: {replication: quorum}}
 producers: {p3: {queue: q1, every: lognormal(median 2900us p99 870ms)}}
 faults:

@@ -36,7 +36,7 @@ producers:
     rate: 2/s
     messages: 54
     mandatory: false
-    retry: {timeout: never, backoff: 12ms..100ms}
+    retry: {timeout: never, backoff: 12ms..100ms, wait: before-attempt}
     connect: n2
     heartbeat-timeout: 390ms
 consumers:
@@ -49,6 +49,7 @@ consumers:
     heartbeat-timers: idle
     after-cancel: reconnect
     weight: 1
+    retry: {wait: before-attempt}
 faults:
   - {every: exponential(100ms), power-off: leader of q1, restart: exponential(540ms)}
   - {every: exponential(56ms), disconnect: random}

@@ -7,6 +7,7 @@ cluster:
   boot-time: exponential(1ms)
   disk: {fsync: uniform(0s..6ms)}
   sizes: {operations: 1, window: 10, step-work: 2, step-gap: 100us}
+  routing: forward
 network: {latency: uniform(0s..53ms)}
 queues:
   q1: {replication: quorum, election: {on-disconnect: uniform(4ms..530ms)}}
@@ -22,9 +23,9 @@ bindings:
   - {exchange: e1, queue: q4}
   - {exchange: e1, queue: q5}
 producers:
-  p1: {count: 3, queue: q1, rate: 10/s, retry: {backoff: 8ms..62ms}, connect: balancer}
-  p2: {exchange: e1, rate: 2/s}
-consumers: {c1: {queue: q2}}
+  p1: {count: 3, queue: q1, rate: 10/s, retry: {backoff: 8ms..62ms, wait: before-attempt}, connect: balancer}
+  p2: {exchange: e1, rate: 2/s, retry: {wait: before-attempt}}
+consumers: {c1: {queue: q2, retry: {wait: before-attempt}}}
 faults:
   - {every: exponential(430ms), kill: random, in-flight: lost, restart: exponential(69ms)}
   - {every: exponential(580ms), cut: random <-> random, for: 1000ms}

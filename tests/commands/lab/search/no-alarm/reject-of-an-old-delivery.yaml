@@ -1,7 +1,7 @@
 name: a slow follower delivers a message of the old leader, and its reject does not count
 duration: 34s
 drain: {for: 1s}
-cluster: {nodes: 3, disk: {fsync: 8ms}, detector: {timeout: 400ms}}
+cluster: {nodes: 3, disk: {fsync: 8ms}, detector: {timeout: 400ms}, routing: forward}
 queues: {q1: {replication: quorum, election: {pre-vote: false}}}
 producers: {p1: {queue: q1, rate: 4/s, connect: n3}, p2: {queue: q1, rate: 1/s, connect: n3}}
 consumers:

@@ -27,7 +27,7 @@ producers:
     messages: 550
     mandatory: true
     persistent: false
-    retry: {timeout: 1200ms, attempts: 14, backoff: 12ms..600ms}
+    retry: {timeout: 1200ms, attempts: 14, backoff: 12ms..600ms, wait: before-attempt}
     connect: only n1
     socket-buffer: none
   p2:
@@ -35,10 +35,10 @@ producers:
     rate: 1/s
     messages: 450
     mandatory: true
-    retry: {timeout: 3600ms, attempts: 16, backoff: 6ms..470ms}
+    retry: {timeout: 3600ms, attempts: 16, backoff: 6ms..470ms, wait: before-attempt}
     connect: balancer
     heartbeat-timeout: 930ms
-  p3: {queue: q1, every: 1.137s, messages: 720, mandatory: true, retry: {timeout: never}, connect: balancer}
+  p3: {queue: q1, every: 1.137s, messages: 720, mandatory: true, retry: {timeout: never, wait: before-attempt}, connect: balancer}
 consumers:
   c1:
     queue: q1
@@ -48,6 +48,7 @@ consumers:
     connect: n5
     after-disconnect: continue
     heartbeats: shared
+    retry: {wait: before-attempt}
 faults:
   - {every: exponential(510ms), cut: leader of q1 -> all, for: exponential(1100ms)}
   - {every: exponential(1500ms), kill: consumer c1 1, in-flight: drawn, restart: exponential(270ms)}

@@ -8,6 +8,7 @@ cluster:
   detector: {timeout: 560ms}
   client-detector: {timeout: 1100ms}
   sizes: {log-slack: 390B, step-work: 5, raft-window: 1}
+  routing: forward
 network: {latency: exponential(24ms), bandwidth: 1MB/s}
 queues:
   q1:
@@ -22,9 +23,9 @@ producers:
     messages: 540
     size: 230B
     mandatory: true
-    retry: {timeout: never, backoff: 18ms..160ms}
+    retry: {timeout: never, backoff: 18ms..160ms, wait: before-attempt}
     connect: n1
-consumers: {c1: {queue: q1, service: exponential(100ms), dedupe: {window: 65}}}
+consumers: {c1: {queue: q1, service: exponential(100ms), dedupe: {window: 65}, retry: {wait: before-attempt}}}
 faults:
   - {every: exponential(150ms), power-off: random, restart: exponential(11ms)}
   - {every: exponential(370ms), disconnect: random}
