@@ -28,6 +28,8 @@ class System:
         self.scenario["warm-up"] = f"{self.warm_up_ms}ms"
         self.scenario["expect"] = {"on-time": f"90% within {self.deadline_ms}ms"}
         self.scenario["faults"] = [self.draw_fault() for _ in range(rng.randint(0, 3))]
+        if not any("kind" in queue for queue in self.scenario["queues"].values()):  # a log's clients go to its leaders
+            self.scenario["cluster"]["routing"] = rng.choice(["auto", "forward"])
 
     def draw_fault(self):
         rng = self.rng

@@ -21,10 +21,12 @@ static char *scenario_drawn(uint32_t seed)
     bool cluster = seed % 3 == 0;
     const char *queue = cluster ? DRAW(rng, replicated) : DRAW(rng, queues);
     const char *producer = DRAW(rng, producers), *consumer = DRAW(rng, consumers), *fault = DRAW(rng, faults);
-    return g_strdup_printf("cluster: {nodes: %d}\nqueues: {q: {%s}}\nproducers: {p: {queue: q, every: 10ms, %s}}\n"
+    return g_strdup_printf("cluster: {nodes: %d, routing: %s}\nqueues: {q: {%s}}\n"
+                           "producers: {p: {queue: q, every: 10ms, %s}}\n"
                            "consumers: {c: {queue: q, %s}}\ncheck: {%s, reorderings: %s, states: %d}\n"
                            "expect: {lost: 0, duplicated: 0, messages.dropped: 0, messages.failed: 0}\n",
-                           cluster ? 3 : 1, queue, producer, consumer, fault, cluster ? "0" : "unlimited", STATES_MAX);
+                           cluster ? 3 : 1, strstr(queue, "quorum") != NULL ? "forward" : "auto", queue, producer,
+                           consumer, fault, cluster ? "0" : "unlimited", STATES_MAX);
 }
 
 struct comparison {

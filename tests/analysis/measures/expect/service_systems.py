@@ -51,6 +51,8 @@ def healthy(seed):
         del consumer["prefetch"]
         consumer.update({"poll-timeout": duration(300 + 100 * job), "session-timeout": duration(max(45, 3 * job)),
                          "heartbeat-interval": duration(max(3, job / 2)), "commit": "manual"})
+    if replication == "quorum":
+        scenario["cluster"]["routing"] = rng.choice(["auto", "forward"])
     return scenario
 
 

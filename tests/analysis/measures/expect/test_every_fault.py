@@ -66,6 +66,8 @@ def scenario(queue, retry, fault):
     system = {"duration": f"{LOAD_S}s", "cluster": {"nodes": 3, "zones": ["a", "b", "c"]}, "network": {"between-zones": "5ms"},
               "dependencies": {"db": {"service": "10ms"}}, "queues": {"q": QUEUES[queue]},
               "producers": {"p": {"queue": "q", "every": "1s"}}, "consumers": {"w": worker}, "faults": [fault], "expect": EXPECT}
+    if queue == "quorum":  # the passive queue redirects
+        system["cluster"]["routing"] = "forward"
     if queue == "pipeline":
         system["queues"]["first"] = {}
         system["producers"]["p"]["queue"] = "first"

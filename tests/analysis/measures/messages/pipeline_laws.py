@@ -48,8 +48,10 @@ def faulty_pipeline(rng):
         consumers.append(consumer)
     faults = [{"every": "exponential(1s)", "kill": f"consumer s{rng.randrange(len(queues))}", "restart": "200ms"},
               {"at": "uniform(1s..3s)", "power-off": "random", "restart": "500ms"}]
+    latency = f"{10 ** rng.uniform(-1, 1.3):.2f}ms"
+    routing = "auto" if any("kind" in queue for queue in queues) else rng.choice(["auto", "forward"])
     return {**chain(queues, consumers, {"rate": "20/s"}), "duration": "4s", "drain": {"for": "5m"}, "faults": faults,
-            "cluster": {"nodes": 3}, "network": {"latency": f"{10 ** rng.uniform(-1, 1.3):.2f}ms"}}
+            "cluster": {"nodes": 3, "routing": routing}, "network": {"latency": latency}}
 
 
 def measures_agree_with_the_trace(rng):

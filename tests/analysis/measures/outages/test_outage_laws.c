@@ -34,7 +34,8 @@ static double between(GRand *random, double low, double high)
 static struct system system_generate(guint seed)
 {
     g_autoptr(GRand) random = g_rand_new_with_seed(seed);
-    struct system system = {.seed = seed, .kind = seed % KINDS, .routing = "auto"};
+    struct system system = {.seed = seed, .kind = seed % KINDS};
+    system.routing = system.kind == KIND_QUORUM && seed / KINDS % 2 == 0 ? "forward" : "auto";
     system.link_s = between(random, 1e-4, 0.08);
     system.jitter = between(random, 1.2, 6);
     system.job_s = between(random, 1e-3, 60);

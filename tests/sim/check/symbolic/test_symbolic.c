@@ -6,7 +6,7 @@ enum { STATES_MAX = 40000, POLLS_MAX = 20000 };
 
 #define PRODUCER "producers: {p: {queue: q, every: 10ms}}\n"
 #define CONSUMER "consumers: {c: {queue: q}}\n"
-#define QUORUM "cluster: {nodes: 3}\nqueues: {q: {replication: quorum}}\n" PRODUCER
+#define QUORUM "cluster: {nodes: 3, routing: forward}\nqueues: {q: {replication: quorum}}\n" PRODUCER
 #define NO_FSYNC "queues: {q: {fsync: never}}\n" PRODUCER CONSUMER
 
 static char *scenario_generated(uint32_t seed)
@@ -34,10 +34,12 @@ static char *scenario_generated(uint32_t seed)
     uint32_t nodes = 1 + seed % 3;
     const char *queue = nodes > 1 ? DRAW(rng, replicated) : DRAW(rng, queues);
     const char *producer = DRAW(rng, producers), *consumer = DRAW(rng, consumers), *bound = DRAW(rng, bounds);
-    return g_strdup_printf("cluster: {nodes: %u}\nqueues: {q: {%s}}\nproducers: {p: {queue: q, every: 10ms, %s}}\n%s"
+    return g_strdup_printf("cluster: {nodes: %u, routing: %s}\nqueues: {q: {%s}}\n"
+                           "producers: {p: {queue: q, every: 10ms, %s}}\n%s"
                            "check: {%s, messages: %d, reorderings: unlimited, reduced: false}\n"
                            "expect: {lost: 0, duplicated: 0, messages.dropped: 0, messages.failed: 0}\n",
-                           nodes, queue, producer, consumer, bound, nodes > 1 ? 1 : 2);
+                           nodes, strstr(queue, "quorum") != NULL ? "forward" : "auto", queue, producer, consumer,
+                           bound, nodes > 1 ? 1 : 2);
 }
 
 struct listed {
@@ -145,7 +147,7 @@ static void slot_reuse_keeps_every_violation_and_invents_no_state(G_GNUC_UNUSED 
         if (seed % 3 == 0 || strstr(generated, "faults: 1") == NULL || strstr(generated, "kills: 0") != NULL)
             continue;
         g_string_replace(text, "reduced: false", "reduced: true", 1);
-        struct listed full = listed_search(text->str, (struct check_options){0}, 2 * STATES_MAX);
+        struct listed full = listed_search(text->str, (struct check_options){0}, 5 * STATES_MAX / 2);
         if (full.result.verdict == CHECK_COMPLETE) {
             struct listed reused =
                 listed_search(text->str, (struct check_options){.symbolic = SYMBOLIC_ONLY}, UINT64_MAX);

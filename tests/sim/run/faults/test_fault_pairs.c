@@ -15,7 +15,7 @@
 /* Runs until this time, and returns whether n1 is up. No CHECK and no property may fail. */
 static bool runs_with(const char *faults, int64_t until_ns)
 {
-    g_autofree char *yaml = g_strdup_printf("{duration: 2s, drain: {for: 3s}, cluster: {nodes: 3},"
+    g_autofree char *yaml = g_strdup_printf("{duration: 2s, drain: {for: 3s}, cluster: {nodes: 3, routing: forward},"
                                             " network: {latency: 50ms}, queues: {q: {replication: quorum}},"
                                             " producers: {p: {queue: q, rate: 5/s}}, consumers: {c: {queue: q}},"
                                             " faults: [%s]}",
