@@ -47,7 +47,7 @@ PAYMENTS = """duration: 60s
 measures: {deadline: 2s}
 cluster: {nodes: 3}
 network: {latency: 1ms}
-queues: {payments: {replication: passive-async}}
+queues: {payments: {replication: passive-async, ship: {every: 100ms}}}
 producers: {checkout: {queue: payments, rate: 40/s}}
 consumers: {charger: {queue: payments, count: 6, prefetch: 2, service: exponential(80ms)}}
 faults: [{at: 20s, power-off: leader, restart: 10s}]
@@ -89,9 +89,9 @@ def settling_line(text):
 def test_split_brain_is_unsure_and_counts_forgotten_messages(crashq):
     output = run(crashq, SPLIT_BRAIN, "expect.lost=0", status=3)
     result = crashq.result()
-    assert (result["messages"]["lost_total"], result["messages"]["forgotten"]) == traced(crashq) == (0, 70)
-    assert result["scorecard"]["forgotten"]["value"] == 70 and row(output, "forgotten") == "70"
-    assert "70 confirmed messages were forgotten" in output
+    assert (result["messages"]["lost_total"], result["messages"]["forgotten"]) == traced(crashq) == (0, 85)
+    assert result["scorecard"]["forgotten"]["value"] == 85 and row(output, "forgotten") == "85"
+    assert "85 confirmed messages were forgotten" in output
     story = crashq("trace", "out/latest", result["broken"][0]["message"]).stdout
     assert "is forgotten" in story and "is lost" not in story
 

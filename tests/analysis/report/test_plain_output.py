@@ -179,7 +179,7 @@ def test_the_note_on_a_lost_majority_names_the_setting_that_stops_the_queue(cras
 
 
 def test_consumers_that_still_receive_messages_are_not_said_to_receive_none(crashq):
-    keys = {"duration": "60s", "cluster": {"nodes": 5}, "queues": {"q": {"replication": "quorum"}},
+    keys = {"duration": "60s", "cluster": {"nodes": 5, "routing": "forward"}, "queues": {"q": {"replication": "quorum"}},
             "producers": {"p": {"queue": "q", "count": 5, "rate": "10/s"}}, "consumers": {"c": {"queue": "q", "count": 5}},
             "faults": [{"every": "20s", "isolate": "random", "for": "10s"}], "expect": {"availability": "80%"}}
     text = output(crashq, "run", **keys)

@@ -4,6 +4,7 @@ import re
 import statistics
 
 import pytest
+import yaml
 
 pytestmark = pytest.mark.explains
 
@@ -14,7 +15,11 @@ def per_seed(crashq, variant, measure):
 
 
 def test_the_example_is_typical_and_two_groups_get_their_setting(crashq):
-    crashq.write("dies.yaml", crashq("example", "machine-dies").stdout)
+    """A client that makes one attempt at a time waits for its connect timeout in some runs."""
+    scenario = yaml.safe_load(crashq("example", "machine-dies").stdout)
+    for group in scenario["producers"]["web"], scenario["consumers"]["worker"]:
+        group["retry"] = {"wait": "before-attempt"}
+    crashq.write("dies.yaml", scenario)
     text = crashq("compare", "dies.yaml", "--runs", 20, "--jobs", 1).stdout
     result = crashq.result()
     seed = result.get("typical_seed", result["seed"])

@@ -63,7 +63,7 @@ drain: {for: 5s}
 # 20,000 messages per second and a round trip of 0.16 s keep 3,200 entries uncommitted. The windows are large in both revisions.
 case("the Raft log holds the entries of a round trip", "latency.confirm.p50", 0.16, 0.17, """
 duration: 2s
-cluster: {nodes: 3, zones: [a, b, c], sizes: {window: 65536, forwarded: 65535}}
+cluster: {nodes: 3, zones: [a, b, c], routing: forward, sizes: {window: 65536, forwarded: 65535}}
 network: {between-zones: 80ms}
 queues: {q: {replication: quorum}}
 producers: {p: {queue: q, zone: a, connect: n1, every: 50us, max-in-flight: unlimited}}
@@ -100,7 +100,7 @@ drain: {for: 5s}
 # The producer uses a follower, so a confirm takes three round trips.
 case("a follower forwards any number of messages", "latency.confirm.p50", 0.48, 0.49, """
 duration: 4s
-cluster: {nodes: 3}
+cluster: {nodes: 3, routing: forward}
 network: {latency: 80ms}
 queues: {q: {replication: quorum}}
 producers: {p: {queue: q, connect: n2, every: 1ms}}

@@ -11,7 +11,7 @@ LIMITED = {
     "prefetch": FAR + "queues: {q: {}}\nproducers: {p: {queue: q, every: 1ms}}\nconsumers: {c: {queue: q, service: 10us}}",
     "cluster.sizes.window": FAR + "queues: {q: {}}\nproducers: {p: {queue: q, every: 100us, size: 16KiB, max-in-flight: unlimited}}\n"
                                   "cluster: {disk: {bandwidth: unlimited}}\ndrain: {for: 8s}",
-    "cluster.sizes.forwarded": FAR + "cluster: {nodes: 3, sizes: {forwarded: 32}}\nqueues: {q: {replication: quorum}}\n"
+    "cluster.sizes.forwarded": FAR + "cluster: {nodes: 3, routing: forward, sizes: {forwarded: 32}}\nqueues: {q: {replication: quorum}}\n"
                                      "producers: {p: {queue: q, connect: n2, every: 1ms}}",
     "cluster.sizes.fetch": "duration: 8s\nnetwork: {latency: 80ms}\nqueues: {q: {kind: log}}\n"
                            "producers: {p: {queue: q, every: 2ms, size: 50KiB}}\nconsumers: {c: {queue: q, service: 10us}}",
@@ -81,7 +81,7 @@ def test_an_artefact_makes_the_expectations_that_it_can_affect_unsure(crashq):
     """An fsync every second confirms 50,000 messages at once, but a node can follow only 32,767 publishes to a quorum queue."""
     crashq.write("s.yaml", """
 duration: 1500ms
-cluster: {nodes: 3, cpu: 1us, disk: {append: 0s}}
+cluster: {nodes: 3, routing: forward, cpu: 1us, disk: {append: 0s}}
 queues: {q: {replication: quorum, fsync: {group: 1s}}}
 producers: {p: {queue: q, connect: n1, every: 20us, max-in-flight: unlimited}}
 drain: {for: 5s}

@@ -30,7 +30,7 @@ def compare(crashq, scenario, *options):
 
 
 def test_runs_csv_has_the_longest_phases_of_each_seed(crashq):
-    twice = CLUSTER.replace("restart: 1s}", "restart: 500ms}, {at: 2s, power-off: leader, restart: 800ms}")
+    twice = CLUSTER.replace("restart: 1s}", "restart: 500ms}, {at: 2300ms, power-off: leader, restart: 800ms}").replace("duration: 3s", "duration: 4s")
     crashq("run", crashq.write("s.yaml", twice), "--runs", 2, "--out", "runs")
     for seed in 1, 2:
         crashq("run", "s.yaml", "--seed", seed)

@@ -1,5 +1,5 @@
 duration: 20s
-cluster: {nodes: 3, detector: {timeout: 500ms}, client-detector: {timeout: 1s}}
+cluster: {nodes: 3, detector: {timeout: 500ms}, client-detector: {timeout: 1s}, routing: forward}
 network: {latency: 1ms}
 queues: {q: {replication: quorum}}
 producers: {p: {queue: q, rate: 30/s}}

@@ -72,7 +72,7 @@ def test_a_value_with_commas_stays_in_its_column(crashq):
 
 
 def test_a_result_of_an_earlier_release_has_jobs(crashq, releases):
-    assert jobs(crashq, releases / RELEASE / "run")
+    assert jobs(crashq, releases / RELEASE / "curves")
 
 
 @pytest.mark.parametrize("arguments, reason", [(["run", "p.1/1", "--as", "csv"], "whole jobs"), (["run", "--all", "--as", "csv"], "whole jobs"),

@@ -40,7 +40,7 @@ static const char ruled[] =
     "  late: {ttl: 100ms, dead-letter: {queue: orders}, replication: passive, fall-back-after: 100ms}\n"
     "  full: {max-length: 1, overflow: reject}\n"
     "producers: {web: {queue: orders, rate: 50/s}, other: {queue: full, rate: 5/s}}\n"
-    "consumers: {worker: {queue: orders, prefetch: 1, service: 1s, connect: n2}}\n"
+    "consumers: {worker: {queue: orders, prefetch: 1, service: 1s, connect: n2, retry: {wait: before-attempt}}}\n"
     "faults:\n"
     "  - {at: 1s, pause: n3, for: 500ms}\n"
     "  - {at: 2s, alarm: n2, for: 100ms}\n"

@@ -18,8 +18,8 @@ def explain(crashq, *arguments):
 def test_the_largest_group_of_late_jobs_comes_first(crashq):
     text, summary = explain(crashq, CASES / "failed-publishes.yaml")
     late = summary["proof"]["harms"][0]
-    assert (late["of"], late["fate"], late["amount"], late["late"]) == ("late", "unpublished", 78, 83)
-    assert crashq.result()["jobs"]["late"] == 83 and "\n78 of the 83 late jobs were failed publishes because" in text
+    assert (late["of"], late["fate"], late["amount"], late["late"]) == ("late", "unpublished", 59, 63)
+    assert crashq.result()["jobs"]["late"] == 63 and "\n59 of the 63 late jobs were failed publishes because" in text
 
 
 def test_a_fault_is_no_cause_of_messages_that_are_also_unfinished_without_it(crashq):
@@ -68,9 +68,10 @@ def test_late_jobs_do_not_hide_the_phases_of_a_failover(crashq):
 
 
 def test_the_trace_of_an_outage_shows_where_the_clients_waited(crashq):
-    explain(crashq, *MACHINE, "--set", "expect.max-stop=5s")
+    one_attempt = ["--set", "producers.web.retry.wait=before-attempt", "--set", "expect.max-stop=5s"]
+    explain(crashq, *MACHINE, *one_attempt)
     assert "web.1     connected to n1, after trying to connect for 3.0 s" in crashq("trace", "out/latest").stdout
-    explain(crashq, *MACHINE, "--set", "expect.max-stop=5s", "--set", "faults.power-off1.restart=15s")
+    explain(crashq, *MACHINE, *one_attempt, "--set", "faults.power-off1.restart=15s")
     assert "web.1     considers n1 failed, after trying to connect for 5.0 s" in crashq("trace", "out/latest").stdout
 
 

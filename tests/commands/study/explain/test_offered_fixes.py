@@ -42,7 +42,7 @@ def test_the_fix_holds(crashq, name):
 
 def test_a_change_after_which_the_broker_still_forgets_messages_is_no_fix(crashq):
     crashq("run", CASES / "hidden-fix.yaml", status=1)
-    assert settings_of(crashq.result()["summary"]["fix"]) == {"queues.orders.replication": "quorum"}
+    assert settings_of(crashq.result()["summary"]["fix"]) == {"producers.api.confirms": "true", "queues.orders.replication": "quorum"}
 
 
 def test_lucky_seeds_give_no_fix(crashq):

@@ -8,7 +8,7 @@ from advice import CASES, arguments_of, settings_of
 pytestmark = pytest.mark.explains
 
 # Both the slow detector and the single worker delay the jobs.
-FAILOVER = {"duration": "12s", "cluster": {"nodes": 3, "detector": {"timeout": "1s"}, "client-detector": {"timeout": "1s"}},
+FAILOVER = {"duration": "12s", "cluster": {"nodes": 3, "detector": {"timeout": "1s"}, "client-detector": {"timeout": "200ms"}},
             "queues": {"q": {"replication": "passive"}}, "producers": {"p": {"queue": "q", "rate": "8/s"}},
             "consumers": {"w": {"queue": "q", "prefetch": 1, "service": "70ms"}}, "faults": [{"at": "2s", "power-off": "leader", "restart": "5s"}]}
 
@@ -54,10 +54,10 @@ def test_without_a_goal_it_covers_availability_loss_and_latency(crashq):
 
 
 def test_the_report_concludes_with_the_target_its_cause_and_the_best_change(crashq):
-    crashq("tune", crashq.write("s.yaml", FAILOVER), "--set", "expect.on-time=99% within 100ms", status=1)
+    crashq("tune", crashq.write("s.yaml", FAILOVER), "--set", "expect.on-time=99% within 400ms", status=1)
     best = crashq.result()["survey"]["rows"][0]
     conclusion, _, tables = crashq("report", "out/latest", "--as", "markdown").stdout.partition("<details>")
-    assert all(words in conclusion for words in ["99% within 100ms", "n1 lost power", *settings_of(best)])
+    assert all(words in conclusion for words in ["99% within 400ms", "n1 lost power", *settings_of(best)])
     assert len(best["changes"]) > 1 and any(all(key in row for key in settings_of(best)) for row in tables.splitlines())
 
 

@@ -42,7 +42,7 @@ patient-nodes: {cluster.detector.timeout: never}
 
 passive: {cluster.nodes: 3, queues.q.replication: passive}
 asynchronous: {cluster.nodes: 3, queues.q.replication: passive, queues.q.confirm-after: primary}
-quorum: {cluster.nodes: 3, queues.q.replication: quorum}
+quorum: {cluster.nodes: 3, cluster.routing: forward, queues.q.replication: quorum}
 # The queue is on n1, and the producer uses it through n2.
 forwarded: {cluster.nodes: 2, cluster.routing: forward, producers.p.connect: only n2}
 log: {queues.q.kind: log}
@@ -86,6 +86,7 @@ silent-leader:
 # A quorum queue's leader goes silent, and is suspected within 0.3 s. The producer uses a follower.
 suspected-leader:
   cluster.nodes: 3
+  cluster.routing: forward
   queues.q.replication: quorum
   cluster.detector: {timeout: 100ms, action: suspect}
   producers.p.connect: only n2

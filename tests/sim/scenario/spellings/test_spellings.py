@@ -38,7 +38,7 @@ def values(draw):
         "raft": queue({"replication": "raft"}, {"replication": "quorum"}),
         "classic": queue({"replication": "classic"}, {"replication": "none"}),
         "passive-sync": queue({"replication": draw.choice(["passive-sync", "mirrored"])}, {"confirm-after": "all"}),
-        "passive-async": queue({"replication": "passive-async"}, {"confirm-after": "primary", "ship": {"every": "100ms"}}, **crash),
+        "passive-async": queue({"replication": "passive-async"}, {"confirm-after": "primary"}, **crash),
         "passive-async with ship": queue({"replication": "passive-async", "ship": {"every": time}}, {"confirm-after": "primary", "ship": {"every": time}}),
         "leader": queue({"confirm-after": "leader"}, {"confirm-after": "primary"}),
         "least_loaded": queue({"dispatch": "least_loaded"}, {"dispatch": "least-loaded"}),

@@ -66,7 +66,7 @@ def test_async_becomes_synchronous_by_set(crashq):
 
 
 def test_zones_row_zone_link_cut_equals_the_file(crashq):
-    file, light = CASES / "zones.yaml", ["--set=duration=60s", "--set=producers.api.rate=2/s"]
+    file, light = CASES / "zones.yaml", ["--set=duration=60s", "--set=producers.api.rate=2/s", "--set=cluster.routing=forward"]
     compare(crashq, file, "quorum", "--faults=zone-link-cut", *light)
     alone = run(crashq, file, "--set=faults=zone-link-cut", "--runs=2", *light)
     cell = point(crashq, "quorum", "zone-link-cut")
@@ -105,14 +105,14 @@ def test_the_claim_of_a_dead_worker_is_named(crashq):
     faults = [{"at": "1s", "kill": "consumer w", "restart": "100ms"}]
     scenario = system({"replication": "active"}, {"count": 4, "service": "150ms", "prefetch": 1}, faults=faults, drain={"for": "1m"})
     (cost,) = [one for one in run(crashq, crashq.write("s.yaml", scenario))["design_costs"] if one["key"] == "dedupe.claim-timeout"]
-    assert cost["value"] == pytest.approx(30, abs=2) and cost["without"] == pytest.approx(cost["tried"], abs=2)
+    assert cost["value"] == pytest.approx(15, abs=2) and cost["without"] == pytest.approx(cost["tried"], abs=2)
 
 
 # ---- what an active queue gets ----
 
 @pytest.mark.parametrize("worker, dedupe", [
     pytest.param({}, {"window": 100000}, id="one worker"),
-    pytest.param({"count": 2}, {"shared": True, "claim-timeout": "30s"}, id="several workers"),
+    pytest.param({"count": 2}, {"shared": True, "claim-timeout": "15s"}, id="several workers"),
     pytest.param({"count": 2, "dedupe": {"window": 9}}, {"shared": True, "window": 9}, id="own window"),
     pytest.param({"count": 2, "dedupe": {"latency": "2ms"}}, {"shared": True, "latency": "2ms"}, id="own latency"),
     pytest.param({"count": 2, "service": "4s"}, {"claim-timeout": "80s"}, id="long jobs"),

@@ -19,7 +19,7 @@
 - key: producers.p.connect-timeout
   value: 2s | 60s
   setup: [long, quorum, no-consumer]
-  given: {cluster.nodes: 5, producers.p.connect: [n2, n3, n1]}
+  given: {cluster.nodes: 5, producers.p.connect: [n2, n3, n1], producers.p.retry.wait: before-attempt}
   faults: &dead-address [{at: 1s, power-off: n3}, {at: 2s, kill: n2}]
   why: The producer loses n2, and waits this long for the silent n3 before it tries n1.
   expect: {outage.publish.stopped: 1.9s..2.1s | 59.9s..60.1s}
@@ -61,6 +61,7 @@
 - key: producers.p.retry.backoff
   value: 150ms..200s
   setup: [long, no-consumer]
+  given: {producers.p.retry.wait: before-attempt}
   faults: &n1-down [{at: 2s, kill: n1, restart: 2s | 60s}]
   why: The waits double, so the attempts come after 0.15, 0.45, 1.05, 2.25, ..., 38.25 and 76.65 s.
   expect: {outage.publish.stopped: 2.15s..2.35s | 76.55s..76.75s}
@@ -138,7 +139,7 @@
 - key: consumers.c.connect-timeout
   value: 2s | 60s
   setup: [long, quorum]
-  given: {cluster.nodes: 5, producers.p.connect: n1, consumers.c.connect: [n2, n3, n1]}
+  given: {cluster.nodes: 5, producers.p.connect: n1, consumers.c.connect: [n2, n3, n1], consumers.c.retry.wait: before-attempt}
   faults: *dead-address
   why: The consumer loses n2, and waits this long for the silent n3 before it tries n1.
   expect: &two-or-60-seconds {availability.delivery.max_gap: 2s..2.2s | 60s..60.2s}
@@ -174,6 +175,7 @@
 - key: consumers.c.retry.backoff
   value: 150ms..200s
   setup: [long]
+  given: {consumers.c.retry.wait: before-attempt}
   faults: *n1-down
   why: The waits double, so the attempts come after 0.15, 0.45, 1.05, 2.25, ..., 38.25 and 76.65 s.
   expect: {availability.delivery.max_gap: 2.25s..2.45s | 76.65s..76.85s}
