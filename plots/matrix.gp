@@ -10,7 +10,7 @@ shade(i) = strstrt("012345678", shades[i:i])
 is_dark(s) = s == 6 || s == 9
 rows = lead_count / across
 small = 0.88
-face(bold, scale) = sprintf("%s,%g", kind eq "svg" ? (bold ? "Helvetica:Bold" : "") : (bold ? "Helvetica Bold" : "Helvetica"), scale * em / (kind eq "svg" ? 1 : point))
+face(bold, scale) = sprintf("%s,%g", bold ? "Helvetica Bold" : kind eq "svg" ? "" : "Helvetica", scale * em / (kind eq "svg" ? 1 : point))
 names = smaller(12.5 * em, 0.3 * width)
 edge(c) = c == 0 ? 0.0 : names + (c - 1) * (width - names) / (across - 1.0)
 room(i) = edge((i - 1) % across + 1) - edge((i - 1) % across) - 0.8 * em

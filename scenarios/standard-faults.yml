@@ -8,7 +8,7 @@
 #   T            a unit of time that outlasts the scenario's slowest failover. With `needs-detector: false`, it is 10 s
 #                if that is shorter, and enough for the jobs and for a failover after a kill. Times count from shortly before the peak load
 #   $leader      the leader of the busiest queue. In an active queue, it is one of the replicas
-#   $follower    another replica of that queue
+#   $follower    another replica of that queue, which leads no other queue if possible
 #   $replicas    each of its replicas
 #   $zone        the zone of its first leader. A scenario without zones has no row for such a set
 #   $producers   each group of producers

@@ -3,11 +3,11 @@
  * until the end; tests/theory/test_bounds.c lists them. */
 #include <string.h>
 
+#include "analysis/jobs/totals.h"
 #include "analysis/measures/censoring.h"
 #include "analysis/measures/measures_parts.h"
 #include "analysis/measures/messages/drain_time.h"
 #include "analysis/measures/messages/groups.h"
-#include "analysis/measures/outages/longest_wait.h"
 #include "analysis/measures/workers/failing_work.h"
 #include "analysis/measures/workers/job_measures.h"
 #include "analysis/measures/workers/unserved_jobs.h"
@@ -197,6 +197,29 @@ static struct value_range damage_range(const struct measured_run *run, double va
 static struct value_range downtime_range(const struct measured_run *run, double value)
 {
     return at_least(value > 0 ? run->traffic->censoring->lasting[LASTING_DOWNTIME] : 0, value);
+}
+
+/* It is the longest of three measures, and censored whenever one of them is. */
+static struct value_range longest_stop_range(const struct measured_run *run, double value)
+{
+    struct measured_run publishing = *run, work = *run;
+    publishing.subject = SIDE_PUBLISH;
+    work.name = 1; /* outage.work.stopped */
+    struct value_range of_work = work_outage_range(&work, value);
+    unsigned censored = stop_range(&publishing, value).censored | of_work.censored;
+    return at_least(censored | downtime_range(run, seconds(run->recorder->downtime_ns)).censored, of_work.at_least);
+}
+
+/* A job that is still open could wait longer. The drain repairs all faults, which can end a wait early. */
+static struct value_range longest_wait_range(const struct measured_run *run, double value)
+{
+    const struct censoring *all = run->all->censoring;
+    struct value_range range = longest_stop_range(run, value);
+    unsigned latencies = all->latency[LATENCY_CONFIRM].censored | all->latency[LATENCY_COMPLETION].censored;
+    range.censored |= (latencies & (CENSORED_BY_REPAIR | CENSORED_BY_RUN_END)) | all->pause;
+    if (run->recorder->job_totals->open > 0)
+        range.censored |= CENSORED_BY_RUN_END;
+    return range;
 }
 
 /* ---- reactions to a fault that were still to come ---- */
@@ -536,7 +559,7 @@ range_getter *censoring_range_getter(const char *pattern)
                 {"latency.confirm_*", latency_by_fault_range},
                 {"latency.*.max", slowest_range},
                 {"latency.*", latency_range},
-                {"system.longest_stop", longest_wait_range},
+                {"system.longest_stop", longest_stop_range},
                 {"system.longest_wait", longest_wait_range},
                 {"jobs.on_time", on_time_range},
                 {"jobs.time_to_success.*", time_to_success_range},

@@ -27,14 +27,3 @@ double measured_longest_wait(const struct measured_run *run)
     double job_s = seconds(jobs->longest_wait_ns);
     return fmax(fmax(job_s, measured_consumer_wait(run)), measured_longest_stop(run));
 }
-
-/* A job that is still open could wait longer. The drain repairs all faults, which can end a wait early. */
-struct value_range longest_wait_range(const struct measured_run *run, double value)
-{
-    const struct censoring *all = run->all->censoring;
-    unsigned latencies = all->latency[LATENCY_CONFIRM].censored | all->latency[LATENCY_COMPLETION].censored;
-    unsigned censored = (latencies & (CENSORED_BY_REPAIR | CENSORED_BY_RUN_END)) | all->pause;
-    if (run->recorder->job_totals->open > 0)
-        censored |= CENSORED_BY_RUN_END;
-    return censored != 0 ? (struct value_range){censored, value, INFINITY} : (struct value_range){0};
-}

@@ -2,10 +2,9 @@
 #ifndef CRASHQ_MEASURES_LONGEST_WAIT_H
 #define CRASHQ_MEASURES_LONGEST_WAIT_H
 
-#include "analysis/measures/censoring.h"
+#include "analysis/measures/measures_parts.h"
 
 double measured_longest_stop(const struct measured_run *run);
 double measured_longest_wait(const struct measured_run *run);
-range_getter longest_wait_range; /* of both */
 
 #endif

@@ -248,6 +248,16 @@ static bool awaits_first_consumer(const struct recorder *recorder, const struct 
            scenario->node_count > 1 && !scenario->has_autoscaling;
 }
 
+/* The first leader of a quorum queue serves at once, but its followers turn clients away until they have heard of it. */
+static int64_t leader_known_ns(const struct recorder *recorder, const struct producer_record *producer)
+{
+    const struct scenario *scenario = recorder->scenario;
+    bool redirects = producer->partition < scenario->queue_count && scenario->queues[producer->partition].quorum &&
+                     !scenario->queues[producer->partition].forwards;
+    int64_t announced_ns = redirects ? producer->traffic->serving.thresholds.transit_ns : 0;
+    return MAX(watch_of(recorder, producer)->startup.end_ns, announced_ns);
+}
+
 /* Start-up is warm-up: the first election until the clients have found the leader, and the first join of a consumer
  * group. That takes up to one transit time each to elect its coordinator, to join and to fetch. A start-up that also
  * misses the deadline is an outage. */
@@ -259,7 +269,7 @@ static bool is_warm_up(const struct recorder *recorder, const struct message_wai
         wait->until_ns - wait->since_ns > MAX(recorder->scenario->deadline_ns, joined_ns))
         return false;
     bool joins = producer->traffic->counts.logs && wait->side == SIDE_DELIVERY && wait->until_ns <= joined_ns;
-    if (joins || awaits_first_consumer(recorder, wait) || wait->since_ns < watch_of(recorder, producer)->startup.end_ns)
+    if (joins || awaits_first_consumer(recorder, wait) || wait->since_ns < leader_known_ns(recorder, producer))
         producer->warm_ns[wait->side] = wait->until_ns;
     return wait->since_ns < producer->warm_ns[wait->side];
 }

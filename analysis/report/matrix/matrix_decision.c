@@ -168,7 +168,11 @@ static void choice_append(GString *text, const struct decision *decision, const 
     struct span stop = chosen_span(decision, decision->main_set, MATRIX_ANY_STOP);
     if (isnan(stop.most))
         return;
-    stop_append(g_string_append(text, advises ? ", which " : ", and "), stop, names->len);
+    if (is_safe)
+        g_string_append(text, advises ? ", which " : ", and ");
+    else
+        g_string_append(text, names->len == 1 ? "; it " : "; they ");
+    stop_append(text, stop, names->len);
     set_append(text, decision->matrix, decision->main_set);
 }
 
@@ -231,6 +235,9 @@ static void drawback_append(GString *text, const struct decision *decision, cons
     } else if (one->keys[BY_HARMS] > best->keys[BY_HARMS]) {
         g_string_append_printf(text, "leave%s messages unserved", ending);
         set_append(text, matrix, one->harm_set);
+    } else if (one->keys[BY_FAILED_ROWS] > best->keys[BY_FAILED_ROWS]) {
+        g_string_append_printf(text, "fail%s in more rows (%u against %u)", ending, one->keys[BY_FAILED_ROWS],
+                               best->keys[BY_FAILED_ROWS]);
     } else {
         struct lead lead = lead_over(matrix, best->variant, one->variant);
         g_string_append_printf(text, "wait%s longer", ending);

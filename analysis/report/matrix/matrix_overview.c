@@ -68,7 +68,7 @@ static void count_row_add(struct overview *overview, const char *name, cell_test
             hits += hit;
         }
         if (test == occurs && occurs(matrix, matrix->calm, variant, measure))
-            g_ptr_array_add(cells, g_strdup("needs none"));
+            g_ptr_array_add(cells, g_strdup("always"));
         else if (hits > 0)
             g_ptr_array_add(cells, g_strdup_printf("%u of %u", hits, counted));
         else

@@ -25,6 +25,7 @@ static void cell_note(struct standing *standing, const struct fault_matrix *matr
 {
     enum outcome_kind outcome = matrix_outcome(matrix, set, standing->variant);
     struct cell_reading reading = matrix_reading(matrix, set, standing->variant);
+    standing->keys[BY_FAILED_ROWS] += outcome >= OUTCOME_FAILED;
     if (outcome >= OUTCOME_FAILED)
         standing->keys[BY_VERDICT] = FAILS;
     else if (outcome != OUTCOME_HELD && matrix_has_expectations(matrix))

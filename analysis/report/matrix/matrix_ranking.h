@@ -1,5 +1,6 @@
 /* Ranks the variants of a table of failures: by their expectations, then by their losses, then by what their settings
- * guarantee, and then by their other harms. A wait decides only among those that are equal in all of these. */
+ * guarantee, by their other harms, and by the number of rows that fail. A wait decides only among those that are equal
+ * in all of these. */
 #ifndef CRASHQ_REPORT_MATRIX_RANKING_H
 #define CRASHQ_REPORT_MATRIX_RANKING_H
 
@@ -8,7 +9,7 @@
 
 #define DECISIVE_S 1.0 /* variants whose waits differ by less still tie */
 
-enum standing_key { BY_VERDICT, BY_LOSSES, BY_BROKER_RISK, BY_ANY_RISK, BY_HARMS, STANDING_KEYS };
+enum standing_key { BY_VERDICT, BY_LOSSES, BY_BROKER_RISK, BY_ANY_RISK, BY_HARMS, BY_FAILED_ROWS, STANDING_KEYS };
 enum { PASSES, IS_UNSURE, FAILS }; /* keys[BY_VERDICT] */
 
 struct standing {

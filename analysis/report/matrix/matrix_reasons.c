@@ -150,15 +150,19 @@ static char *harm_reason(const struct fault_matrix *matrix, guint set)
 char *matrix_row_reason(const struct fault_matrix *matrix, guint set)
 {
     guint longest = 0;
+    for (guint variant = 1; variant < matrix->variants; variant++)
+        if (worse_time(matrix, set, variant) > worse_time(matrix, set, longest))
+            longest = variant;
+    g_autofree char *harm = harm_reason(matrix, set);
+    if (*harm != '\0' && worse_time(matrix, set, longest) < matrix_rows[MATRIX_ANY_STOP].minor)
+        return g_steal_pointer(&harm);
     for (guint variant = 0; variant < matrix->variants; variant++) {
         struct json_object *cause = field(matrix_cell(matrix, set, variant), "cause");
         if (cause != NULL && worse_time(matrix, set, variant) > 0)
             return cause_reason(cause, name_if_alone(matrix, set, variant));
-        if (worse_time(matrix, set, variant) > worse_time(matrix, set, longest))
-            longest = variant;
     }
     const char *reason = worse_time(matrix, set, longest) > 0 ? measured_reason(matrix, set, longest) : NULL;
-    return reason != NULL ? reason_named(matrix, set, longest, reason) : harm_reason(matrix, set);
+    return reason != NULL ? reason_named(matrix, set, longest, reason) : g_steal_pointer(&harm);
 }
 
 char *matrix_prediction_reason(const struct fault_matrix *matrix, guint set)
@@ -232,6 +236,23 @@ static void failure_line_append(GString *text, const struct fault_matrix *matrix
     g_string_append_printf(text, "fails %s.\n", list);
 }
 
+/* Otherwise a cell would show a wait of 0.3 s beside a failed limit of 10 s. */
+static void threshold_line_append(GString *text, const struct fault_matrix *matrix)
+{
+    double threshold_s = NAN;
+    struct json_object *failure;
+    for (guint set = 0; set < matrix->sets; set++)
+        for (guint variant = 0; variant < matrix->variants; variant++)
+            for (guint i = 0; (failure = matrix_failure(matrix, set, variant, i)) != NULL; i++)
+                threshold_s = fmin(threshold_s, field_number(failure, "min_length"));
+    g_autofree char *time = rounded_words(MEASURE_SECONDS, threshold_s);
+    if (!isnan(threshold_s))
+        g_string_append_printf(text,
+                               "Short waits fail because a latency above %s counts as an outage for as long as it "
+                               "lasts. If that latency is acceptable, raise 'measures.min-outage'.\n",
+                               time);
+}
+
 char *matrix_harm_lines(const struct fault_matrix *matrix)
 {
     GString *text = g_string_new(NULL);
@@ -239,6 +260,7 @@ char *matrix_harm_lines(const struct fault_matrix *matrix)
         loss_line_append(text, matrix, variant);
     for (guint variant = 0; variant < matrix->variants; variant++)
         failure_line_append(text, matrix, variant);
+    threshold_line_append(text, matrix);
     return g_string_free(text, FALSE);
 }
 
@@ -260,5 +282,6 @@ void matrix_timeouts_say(struct report *report, const struct fault_matrix *matri
     }
     g_autofree char *list = list_words(paths);
     if (paths->len > 0)
-        report_labelled(report, BLOCK_TEXT, "try", "for a shorter stop, lower %s", list);
+        report_labelled(report, BLOCK_TEXT, "try", "for a shorter stop, lower %s%s", paths->len == 2 ? "both " : "",
+                        list);
 }

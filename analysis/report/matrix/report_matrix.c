@@ -68,7 +68,8 @@ static void majority_cell_add(struct report *report, const struct fault_matrix *
     for (guint set = 0; set < matrix->sets; set++)
         for (guint variant = 0; variant < matrix->variants; variant++) {
             struct json_object *point = matrix_point(matrix, set, variant);
-            g_autofree char *name = matrix_cell_name(matrix, set, variant);
+            g_autofree char *name =
+                g_strdup_printf("%s in the row '%s'", matrix_variant(matrix, variant), matrix_set_title(matrix, set));
             if (field_number(point, "reasons.majority.voters") == 2 && majority_note_add(report, point, name))
                 return;
         }
@@ -168,6 +169,10 @@ void generated_notes_add(const struct subject *subject)
             subject->report, BLOCK_ANSWER, "note",
             "Only active gets the shared 'dedupe' that it needs, which also removes a failover's duplicates. To "
             "compare duplicates fairly, give it to your consumers.");
+    if (field(generated, "follower_leads") != NULL && result_kind(subject->result) == RESULT_SWEEP)
+        report_labelled(subject->report, BLOCK_ANSWER, "note",
+                        "Every node leads a queue, so a failure of the follower also hits the leader of %s.",
+                        field_text(generated, "follower_leads"));
     for (guint i = 0; i < designs->len; i++)
         report_labelled(subject->report, BLOCK_ANSWER, "design", "%s has %s", (char *)designs->pdata[i],
                         field_text(field(generated, "designs"), designs->pdata[i]))

@@ -68,12 +68,14 @@ void threshold_note_add(const struct subject *subject)
         g_ptr_array_add(entries, subject->result);
     g_autofree char *min_length = threshold_words(entries, result_outcome(subject->result), "min_length");
     g_autofree char *deadline = threshold_words(entries, result_outcome(subject->result), "deadline");
-    if (min_length != NULL)
+    /* A table shows waits, and explains below them if a threshold has failed a cell. */
+    bool is_table = subject->report->matrix != NULL;
+    if (min_length != NULL && !(is_table && result_outcome(subject->result) == OUTCOME_FAILED))
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "Latency under %s counts as normal. 'measures.min-outage' sets this threshold.", min_length);
-    else if (subject->report->matrix == NULL && confirms_ran_late(entries)) /* every matrix has a slow network */
+    else if (!is_table && confirms_ran_late(entries))
         slow_confirms_note_add(subject);
-    if (subject->report->matrix == NULL && deadlines_differ(entries)) /* a matrix ranks waits */
+    if (!is_table && deadlines_differ(entries))
         report_labelled(subject->report, BLOCK_ANSWER, "note",
                         "Lateness is not ranked, because different waits count as normal queueing. To compare it, "
                         "expect 'on-time'.");

@@ -161,7 +161,7 @@ char *matrix_value_words(const struct fault_matrix *matrix, guint set, guint var
 char *matrix_runs_words(const struct fault_matrix *matrix);
 /* The share of the real cells that the simulator predicts. NULL: there are none. */
 char *matrix_agreement_words(const struct fault_matrix *matrix);
-/* "Longest wait of a message", unless the table has no waits. */
+/* "Longest wait: stop and backlog", unless the table has no waits. */
 const char *matrix_wait_title(const struct fault_matrix *matrix);
 /* Explains the words and signs that the cells use, a line for each. "": they need no explanation. */
 char *matrix_legend(const struct fault_matrix *matrix);

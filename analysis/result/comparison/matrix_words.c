@@ -245,7 +245,7 @@ char *matrix_agreement_words(const struct fault_matrix *matrix)
 
 const char *matrix_wait_title(const struct fault_matrix *matrix)
 {
-    return matrix_has_waits(matrix) ? "Longest wait of a message" : "Slowest job, with its work";
+    return matrix_has_waits(matrix) ? "Longest wait: stop and backlog" : "Slowest job, with its work";
 }
 
 char *matrix_legend(const struct fault_matrix *matrix)

@@ -38,6 +38,8 @@ void generated_json(struct json *json, const struct scenario *base)
         json_string(json, "time_unit", longest_unit(sets));
         json_string(json, "leader", stored_tree_text(generated, "leader"));
     }
+    if (tree_get(generated, "follower-leads") != NULL)
+        json_string(json, "follower_leads", stored_tree_text(generated, "follower-leads"));
     if (tree_get(generated, "shortened-from") != NULL)
         json_string(json, "time_unit_full", stored_tree_text(generated, "shortened-from"));
     if (tree_get(generated, "lengthened") != NULL) {

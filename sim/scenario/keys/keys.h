@@ -104,6 +104,7 @@ struct key {
     const char *words;
     const char *with;       /* "active|passive": needs this `replication`, or one of these keys beside it */
     const char *fallback;   /* default, as written in a file; NULL: none, or computed by the section */
+    const char *real_fallback; /* replaces it with a profile, a client library or a real broker */
     const char *line;
     enum key_tier tier;
     enum key_treatment checked;

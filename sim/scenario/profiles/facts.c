@@ -84,6 +84,11 @@ static void number_add(struct gathering *gathering, char *name, double number, e
 
 /* ---- keys ---- */
 
+static const char *key_default(const struct key *key)
+{
+    return key->real_fallback != NULL ? key->real_fallback : key->fallback;
+}
+
 /* The value of the broker's profile, or else the default. Clients mix the rows of two profiles, so only their default
  * counts. A detector of the scenario replaces those of the profile, so its kind is never usual. */
 static const char *value_usual(const struct tree_node *node, const struct key *key, const char *name, bool optional)
@@ -91,7 +96,7 @@ static const char *value_usual(const struct tree_node *node, const struct key *k
     bool of_client = g_str_has_prefix(name, FACT_OF_PRODUCERS) || g_str_has_prefix(name, FACT_OF_CONSUMERS);
     if (node->row != NULL && (!of_client || g_str_equal(key->name, "lost-prefetch"))) /* a rule of the broker */
         return node->row->value;
-    return optional || g_str_equal(name, "cluster.detector.kind") ? NULL : key->fallback;
+    return optional || g_str_equal(name, "cluster.detector.kind") ? NULL : key_default(key);
 }
 
 static void map_gather(struct gathering *gathering, const struct tree_node *map, enum key_place place,
@@ -104,7 +109,7 @@ static void key_gather(struct gathering *gathering, const struct tree_node *node
     if (key->shape != KEY_MAP && key->shape != KEY_NAMED && key->shape != KEY_LIST) {
         g_autofree char *text = node->text != NULL ? g_strdup(node->text) : tree_inline(node);
         bool counts = key->shape == KEY_OWN && text[strspn(text, "0123456789")] == '\0';
-        const char *supplied = node->row != NULL ? node->row->value : key->fallback;
+        const char *supplied = node->row != NULL ? node->row->value : key_default(key);
         fact_add(gathering, (struct fact){name, g_strv_contains(of_names, key->name) ? "..." : text,
                                           (char *)value_usual(node, key, name, optional),
                                           g_strcmp0(text, supplied) != 0, counts ? FACT_EQUAL : FACT_BETWEEN});

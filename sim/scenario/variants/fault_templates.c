@@ -212,6 +212,29 @@ static const struct scenario_queue *variant_queue(const struct fit *fit, const s
     return target_queue(fit, scenario);
 }
 
+/* Of the other replicas. A slow node that leads another queue would slow every design down, so such a node comes last.
+ * NODES_MAX: there is no follower. */
+static uint32_t follower_of(const struct scenario *scenario, const struct scenario_queue *queue)
+{
+    bool is_active = queue->replication == REPLICATION_ACTIVE; /* its $leader is its first running replica */
+    node_set others = queue->replicas & ~node_bit(is_active ? nodes_first(queue->replicas) : queue->first);
+    node_set idle = others;
+    for (uint32_t i = 0; i < scenario->queue_count; i++)
+        idle &= ~node_bit(scenario->queues[i].first);
+    return others != 0 ? nodes_first(idle != 0 ? idle : others) : NODES_MAX;
+}
+
+/* Records the queue that $follower leads, if it does. */
+static void follower_note(const struct fit *fit, struct tree_node *root)
+{
+    const struct scenario *scenario = fit->example_scenario;
+    uint32_t follower = follower_of(scenario, target_queue(fit, scenario));
+    for (const struct scenario_queue *queue = scenario->queues; queue < scenario->queues + scenario->queue_count;
+         queue++)
+        if (queue->first == follower && queue->replication != REPLICATION_ACTIVE)
+            tree_put(tree_open(root, "generated"), "follower-leads", tree_text(queue->name, root->at));
+}
+
 /* A variant without replicas meets the failures of the example's nodes, if it has as many. */
 static void node_targets_add(struct tree_node *targets, const struct fit *fit, const struct scenario *scenario)
 {
@@ -223,10 +246,8 @@ static void node_targets_add(struct tree_node *targets, const struct fit *fit, c
     target_add(targets, "$replicas", "", scenario->nodes[queue->first].name);
     for (node_set left = others; left != 0; left &= left - 1)
         target_add(targets, "$replicas", "", scenario->nodes[nodes_first(left)].name);
-    if (queue->replication == REPLICATION_ACTIVE) /* its $leader is its first running replica */
-        others = queue->replicas & ~node_bit(nodes_first(queue->replicas));
-    if (others != 0)
-        target_add(targets, "$follower", "", scenario->nodes[nodes_first(others)].name);
+    if (follower_of(scenario, queue) != NODES_MAX)
+        target_add(targets, "$follower", "", scenario->nodes[follower_of(scenario, queue)].name);
     else /* the loader then says why there is none */
         target_add(targets, "$follower", "random followers of ", queue->name);
     const struct zones *zones = scenario->zones; /* without any, the loader says how to add them */
@@ -623,6 +644,8 @@ static void sets_fit(struct loading *loading, const struct fit *long_fit, const 
             tree_put(tree_open(generated, "fault-sets"), name, tree_text(unit, root->at));
             tree_put(generated, "leader", text_fill(fit, "$leader"));
         }
+        if (set_uses(set, "\\$follower\\b"))
+            follower_note(fit, root);
         for (guint at = 0; at < tree_count(variants) && set_uses(set, TARGET_PATTERN); at++)
             variant_set_fit(*fit, fit->variants->pdata[at], tree_value_at(variants, at), name, set);
         if (set_uses(set, TIME_PATTERN) && longest != long_fit)

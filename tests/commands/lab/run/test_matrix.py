@@ -60,7 +60,7 @@ def test_a_scenario_with_a_description_shows_its_tables(crashq):
 
 
 def test_the_backup_of_a_pair_takes_over_only_if_the_user_allows_it(crashq):
-    assert "passive-sync with crash, only 1 of 2 nodes" in compare(crashq, system(cluster={"nodes": 2}), "passive,quorum", "crash", "--runs=2").stdout
+    assert "passive-sync in the row 'crash', only 1 of 2 nodes" in compare(crashq, system(cluster={"nodes": 2}), "passive,quorum", "crash", "--runs=2").stdout
     assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] > 0.9, "until the restart"
     compare(crashq, system(cluster={"nodes": 2, "partition-handling": "ignore"}), "passive", "crash", "--runs=2")
     assert cells(crashq)["passive-sync", "crash"]["publish_stop"]["blamed"] < 0.5
@@ -85,7 +85,7 @@ def test_a_failover_names_its_timeout(crashq):
     text = compare(crashq, system(), "passive", "machine-dies", "--runs=2").stdout
     cause = cells(crashq)["passive-sync", "machine-dies"]["cause"]
     assert cause["settings"][0]["keys"] == ["cluster.detector.timeout"] and cause["remaining"] < cause["value"] / 2
-    assert "heartbeats (detector.timeout: 2s)" in text and re.search("^try +for a shorter stop, lower cluster.detector.timeout", text, re.M)
+    assert "heartbeats (detector.timeout: 2s)" in text and re.search("^try +for a shorter stop, lower both cluster.detector.timeout", text, re.M)
     crashq(*shlex.split(re.search("^explain +crashq (.*)", text, re.M)[1]))
     assert "timeout" in crashq.result()["summary"]["proof"]["timeout"]["key"]
 

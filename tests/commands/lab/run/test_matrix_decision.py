@@ -114,3 +114,13 @@ def test_many_variants_need_no_more_sentences(crashq):
                 for design in ("passive-async", "quorum") for timeout in ("200ms", "300ms", "1s", "2s")}
     choice, *_ = decide(crashq, system("2/s", variants=variants), None, "machine-dies")
     assert choice.startswith("To lose nothing, use quorum-200ms") and "passive" not in choice and "quorum-2s" not in choice
+
+
+def test_if_all_fail_the_one_with_fewer_failed_rows_wins_and_a_short_wait_is_explained(crashq):
+    scenario = linked(expect={"max-outage": "1s"})
+    text = compare(crashq, scenario, "passive-sync,quorum", "machine-dies,slow-follower", status=1)
+    choice, other = decision(text)[:2]
+    assert choice.startswith("None meets your expectations in every failure; to lose nothing, use quorum, ")
+    assert other.endswith("ails in more rows (2 against 1).")
+    assert "Short waits fail because a latency above" in text
+    assert "Short waits" not in compare(crashq, scenario, "quorum", "machine-dies", status=1)

@@ -80,6 +80,10 @@ def test_the_slow_follower_leads_no_other_queue(crashq):
     scenario["producers"]["rare"], scenario["consumers"]["idle"] = {"queue": "other", "rate": "2/s"}, {"queue": "other"}
     compare(crashq, scenario, "passive-async,passive-sync,quorum", "slow-follower")
     assert slower(crashq, "slow-follower") == ["passive-sync"]
+    assert "follower_leads" not in crashq.result("r")["generated"]
+    scenario["queues"]["third"], scenario["producers"]["third"] = {}, {"queue": "third", "rate": "1/s"}
+    crashq("compare", crashq.write("s.yaml", scenario), "--replication=quorum", "--faults=slow-follower", "--runs=2", "--out=r", "--force", status=(0, 3))
+    assert crashq.result("r")["generated"]["follower_leads"] == "other"
 
 
 @pytest.mark.explains

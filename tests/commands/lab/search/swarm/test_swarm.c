@@ -176,7 +176,8 @@ static void faults_wait_for_every_event_and_clusters_have_every_size(void **stat
     uint64_t events = 0, wanted = 0, sizes = 0;
     bool full = g_getenv("FULL_SIZE") != NULL;
     for (unsigned kind = 0; kind < EVENT_KINDS; kind++)
-        wanted |= (uint64_t)((event_rows[kind].triggers & ~FAULT_PROGRAM) != 0) << kind;
+        if ((event_rows[kind].triggers & ~FAULT_PROGRAM) != 0)
+            wanted |= UINT64_C(1) << kind;
     for (guint i = 0; i < scenarios->len || (full && events != wanted && i < 8000); i++) {
         if (i == scenarios->len)
             g_ptr_array_add(scenarios, drawn_from("{}", recipe_of_seed(i + 1)));
