@@ -140,6 +140,24 @@ GStrv figure_measures_parse(const char *written, bool windowed)
     return valid ? g_steal_pointer(&paths) : NULL;
 }
 
+GStrv figure_measures_of(const char *written, const struct results *results)
+{
+    GStrv paths = figure_measures_parse(written, !outages_are_exact(results->trees->pdata[0]));
+    bool has_overall = true;
+    for (guint i = 0; i < results->variants->len; i++) {
+        GHashTable *measures = ((const struct result_variant *)results->variants->pdata[i])->measures;
+        has_overall &= g_hash_table_contains(measures, "outage.overall.longest") ||
+                       !g_hash_table_contains(measures, "outage.publish.longest");
+    }
+    for (guint i = 0; paths != NULL && paths[i] != NULL && !has_overall; i++) {
+        GString *path = g_string_new(paths[i]);
+        g_string_replace(path, ".overall.", ".publish.", 1);
+        g_free(paths[i]);
+        paths[i] = g_string_free(path, FALSE);
+    }
+    return paths;
+}
+
 guint text_index(GPtrArray *texts, const char *text)
 {
     guint index;

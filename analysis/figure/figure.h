@@ -95,6 +95,8 @@ const char *figure_measure(const struct results *results, const char *path);
 char *figure_measure_find(const char *written, bool windowed, char **ret_problem);
 /* The full paths of the measures of --measure. NULL: one does not exist; an error was printed. */
 GStrv figure_measures_parse(const char *written, bool windowed);
+/* The same for these results. One from before 0.11 has no overall measures, so it shows those of publishing. */
+GStrv figure_measures_of(const char *written, const struct results *results);
 
 /* The position of a text in a list, which gets a copy if it lacks the text. */
 guint text_index(GPtrArray *texts, const char *text);

@@ -153,6 +153,22 @@ guint measures_count(const struct measures *measures)
     return (measures->values != NULL ? measures->names->list : measures->list)->len;
 }
 
+void measures_replace(struct measures *measures, const char *path, double value)
+{
+    if (measures->values != NULL) {
+        guint index = GPOINTER_TO_UINT(g_hash_table_lookup(measures->names->by_path, path));
+        if (index > 0)
+            measures->values[index - 1] = value;
+        return;
+    }
+    const struct measure *found = measures_find(measures, path);
+    if (found == NULL)
+        return;
+    struct measure *first = &g_array_index(measures->list, struct measure, 0), *own = first + (found - first);
+    own->value = value;
+    own->unit = own->unit_of_row;
+}
+
 struct measure measures_get(const struct measures *measures, const char *path)
 {
     for (guint i = 0; measures->program != NULL && i < measures->program->len; i++)

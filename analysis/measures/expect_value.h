@@ -21,8 +21,8 @@ bool expectation_leaves_losses(const struct scenario *scenario, const struct sce
 /* Where measures_witness() has an example of the failure. The caller frees it. */
 char *expectation_witness_path(const struct scenario *scenario, const struct scenario_expectation *expectation,
                                const struct measures *run);
-/* The row of the scorecard that a short name with this narrow path means where one measure is needed: that of
- * publishing, if it has two. The caller frees the path. */
+/* The measure that a short name with this narrow path means where one measure is needed, as in --measure and tune. The
+ * caller frees the path. */
 char *plain_row_path(const char *narrow);
 /* Whether an expectation about this queue, or about the whole run, permits some jobs to end this way. */
 bool expectations_permit(const struct scenario *scenario, uint32_t queue, enum job_fate fate);

@@ -146,9 +146,22 @@ static void faults_strike_queues(struct recorder *recorder, const struct history
         counts->strikes++;
         uint64_t undelivered = counts->acknowledged - counts->acknowledged_delivered;
         counts->at_risk = MAX(counts->at_risk, undelivered - MIN(undelivered, counts->withdrawn));
-        if (queue_awaits_ack(recorder, queue))
+        bool keeps_records = recorder->scenario->queues[queue].is_log && counts->acknowledged > 0;
+        if (undelivered > counts->withdrawn || keeps_records || queue_awaits_ack(recorder, queue))
             timeline_holding(recorder->timeline, event->fault, queue);
     }
+}
+
+/* A fault of a worker puts the jobs that the workers of its queue hold to the test. */
+static void faults_strike_workers(struct recorder *recorder, const struct history_event *event)
+{
+    uint32_t client = event->actor - recorder->nodes;
+    const struct scenario_consumer *consumer = client < recorder->clients ? recorder->producers[client].consumes : NULL;
+    if (consumer == NULL)
+        return;
+    const struct message_counts *counts = &recorder->traffic[consumer->queue].counts;
+    if (counts->delivered > counts->consumed)
+        timeline_holding(recorder->timeline, event->fault, consumer->queue);
 }
 
 void faults_change(struct recorder *recorder, const struct history_event *event)
@@ -161,8 +174,10 @@ void faults_change(struct recorder *recorder, const struct history_event *event)
     else
         active_fault_end(recorder, event);
     faults_count(recorder, event, begins);
-    if (begins)
+    if (begins) {
         faults_strike_queues(recorder, event);
+        faults_strike_workers(recorder, event);
+    }
     cluster_fault(recorder, event);
     for (uint32_t queue = 0; queue <= recorder->scenario->queue_count; queue++) {
         const struct queue_traffic *traffic = &recorder->traffic[queue];

@@ -158,6 +158,8 @@ struct measures {
 /* Once for each recorder, after the end of the run. */
 struct measures *recorder_measures(struct recorder *recorder, const struct history_totals *totals);
 void measures_free(struct measures *measures);
+/* For a value that another run had to measure. */
+void measures_replace(struct measures *measures, const char *path, double value);
 /* Empty arrays for `lists` and for `outages`, which own their entries. */
 GArray *measure_lists_new(void);
 GArray *outage_lists_new(void);

@@ -49,6 +49,8 @@ bool measure_is_visible(const struct measure_row *row, enum recorder_view view)
                                              "outage.min_length",
                                              "outage.deadline",
                                              "outage.processing",
+                                             "outage.overall.",
+                                             "availability.overall.",
                                              "system.longest_",
                                              NULL};
     static const char *const of_rest[] = {"messages.lost",

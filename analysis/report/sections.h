@@ -31,9 +31,6 @@ void intervals_note_add(const struct subject *subject);
 
 /* States whether --precision was reached, if it was given. */
 void precision_answer_add(const struct subject *subject);
-/* Warns if the faults of runs without a loss met no waiting message. It reads the member `idle` of the result, or
- * of its variants or points. */
-void idle_answer_add(const struct subject *subject);
 
 /* Of a variant or a point. The caller frees it. */
 char *entry_name(struct json_object *entry);

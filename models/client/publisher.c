@@ -1,6 +1,6 @@
 /* Connects an ordinary producer to a pipeline worker, whose results it publishes. The worker wakes it for each result,
  * and it wakes the worker when that result is confirmed. After a rejection or a deadline it publishes the result again,
- * as a new message. */
+ * as a new message, unless it drops it (client_config.acks_first). */
 #include "models/client/client_block.h"
 
 void publisher_attempt(struct step *step)
@@ -38,7 +38,8 @@ void publisher_report(struct step *step)
     if (outcome == NULL && (client->config.confirms || !results_are_handed_over(client)))
         return;
     client->wanted = 0;
-    if (outcome != NULL && (outcome->kind == OBSERVE_ABANDONED || (outcome->flags & FRAME_NEGATIVE) != 0))
+    bool failed = outcome != NULL && (outcome->kind == OBSERVE_ABANDONED || (outcome->flags & FRAME_NEGATIVE) != 0);
+    if (failed && !client->config.acks_first)
         client_arm(step, TIMER_TASK, 0, client->config.backoff_min_ns);
     else
         client_wake(step, client->config.worker);

@@ -58,7 +58,7 @@ struct live {
     uint16_t held : 14;      /* at least so many consumers hold it unacknowledged: prefetch_has_holder() */
     uint16_t rejected : 1;   /* it waits for the confirm of its dead letter, because a consumer has rejected it */
     uint16_t died : 1;       /* ... for another reason */
-    uint16_t reserved;
+    uint16_t unsettled;      /* 1: its acknowledgement has reached no node yet, see durability_ack_sent() */
     struct live_copies at[]; /* by node */
 };
 
@@ -489,6 +489,7 @@ void live_end(struct oracle *oracle, struct client_view *producer, uint64_t sequ
 void durability_appended(struct judgement *judgement);
 void durability_answered(struct judgement *judgement);
 void durability_delivered(struct judgement *judgement);
+void durability_ack_sent(struct judgement *judgement); /* before durability_acked() */
 void durability_acked(struct judgement *judgement);
 void durability_exhausted(struct judgement *judgement); /* a rule removes the message */
 void durability_repeated(struct judgement *judgement);  /* OBSERVE_REPEATED */

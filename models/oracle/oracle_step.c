@@ -318,6 +318,7 @@ static void step_acked_one(struct judgement *judgement)
 {
     no_duplicate_acked(judgement);
     prefetch_acked(judgement);
+    durability_ack_sent(judgement);
     durability_acked(judgement);
 }
 

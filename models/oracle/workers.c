@@ -248,7 +248,7 @@ static void publisher_observed(struct inspection *it, const struct observation *
         worker->state = RESULT_CONFIRMED;
     if (worker->config.awaits != AWAITS_CONFIRM || !(abandoned || seen->kind == OBSERVE_ANSWERED))
         return;
-    it->needs_attempt = abandoned || (seen->flags & FRAME_NEGATIVE) != 0;
+    it->needs_attempt = (abandoned || (seen->flags & FRAME_NEGATIVE) != 0) && !worker->config.drops_results;
     mark_if(&it->verdict->marks, abandoned ? MARK_RESULT_ABANDONED : MARK_RESULT_REJECTED, it->needs_attempt);
     worker->state = it->needs_attempt ? RESULT_DUE : RESULT_CONFIRMED;
 }

@@ -21,7 +21,8 @@ struct worker_config {
     bool may_fail;
     bool acks_each; /* it sends one acknowledgement or rejection for each delivery */
     bool acks_first;
-    bool remembers; /* it has a dedupe window of its own, and acknowledges duplicates without a job */
+    bool drops_results; /* it may finish a job whose result was rejected or given up */
+    bool remembers;     /* it has a dedupe window of its own, and acknowledges duplicates without a job */
 };
 
 enum worker_cause { WORKER_OTHER_CAUSE, WORKER_CLAIM_ANSWERED, WORKER_WORK_ENDED, WORKER_MARK_ANSWERED };

@@ -5,6 +5,7 @@
 #ifndef CRASHQ_SCENARIO_PIPELINE_H
 #define CRASHQ_SCENARIO_PIPELINE_H
 
+#include "sim/scenario/consumer_type.h"
 #include "sim/scenario/scenario.h"
 
 /* Whether a stage's results can enter the queue, directly or as dead letters. */
@@ -24,6 +25,14 @@ static inline bool queue_gets_results(const struct scenario *scenario, uint32_t 
 static inline bool consumer_uses_store(const struct scenario *scenario, const struct scenario_consumer *consumer)
 {
     return consumer->dedupe_window > 0 && (consumer->store.shared || queue_gets_results(scenario, consumer->queue));
+}
+
+/* A worker publishes a result again until it is confirmed, as a redelivery of its job would. But if the job is already
+ * acknowledged and the publisher has limits, the result is gone when they end. */
+static inline bool publisher_drops_results(const struct scenario *scenario, const struct scenario_producer *producer)
+{
+    return producer->stage != 0 && producer->confirms && (producer->attempts_max != 0 || producer->deadline_ns != 0) &&
+           consumer_acks_early(&scenario->consumers[producer->stage - 1]);
 }
 
 /* The mean rate of a whole group, in messages per nanosecond. */

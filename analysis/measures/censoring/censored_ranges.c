@@ -199,15 +199,30 @@ static struct value_range downtime_range(const struct measured_run *run, double 
     return at_least(value > 0 ? run->traffic->censoring->lasting[LASTING_DOWNTIME] : 0, value);
 }
 
-/* It is the longest of three measures, and censored whenever one of them is. */
+/* The worse of two measures is censored whenever one of them is. */
+static struct value_range overall_outage_range(const struct measured_run *run, double value)
+{
+    struct measured_run publishing = *run;
+    publishing.subject = SIDE_PUBLISH;
+    struct value_range range = work_outage_range(run, value);
+    range.censored |= (run->name == 0 ? outage_range : stop_range)(&publishing, value).censored;
+    return range;
+}
+
+static struct value_range overall_uptime_range(const struct measured_run *run, double value)
+{
+    struct measured_run publishing = *run;
+    publishing.subject = SIDE_PUBLISH;
+    return between(uptime_range(&publishing, value).censored | work_uptime_range(run, value).censored, value, 0, value);
+}
+
 static struct value_range longest_stop_range(const struct measured_run *run, double value)
 {
-    struct measured_run publishing = *run, work = *run;
-    publishing.subject = SIDE_PUBLISH;
-    work.name = 1; /* outage.work.stopped */
-    struct value_range of_work = work_outage_range(&work, value);
-    unsigned censored = stop_range(&publishing, value).censored | of_work.censored;
-    return at_least(censored | downtime_range(run, seconds(run->recorder->downtime_ns)).censored, of_work.at_least);
+    struct measured_run stopped = *run;
+    stopped.name = 1;
+    struct value_range range = overall_outage_range(&stopped, value);
+    range.censored |= downtime_range(run, seconds(run->recorder->downtime_ns)).censored;
+    return range;
 }
 
 /* A job that is still open could wait longer. The drain repairs all faults, which can end a wait early. */
@@ -524,6 +539,8 @@ range_getter *censoring_range_getter(const char *pattern)
         const char *pattern; /* the first one that matches counts */
         range_getter *get;
     } rows[] = {{"outage.work.*", work_outage_range},
+                {"outage.overall.*", overall_outage_range},
+                {"availability.overall.uptime", overall_uptime_range},
                 {"outage.doubtful.*", doubtful_outage_range},
                 {"availability.work.uptime", work_uptime_range},
                 {"availability.work.requests", NULL},

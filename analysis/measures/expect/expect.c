@@ -367,15 +367,51 @@ static struct expectation_result percentage_result_of(const struct scenario *sce
     return worst;
 }
 
+static struct expectation_result written_result_of(const struct scenario *scenario, uint32_t index,
+                                                   const struct measures *const *runs, const uint64_t *seeds,
+                                                   size_t count)
+{
+    if (scenario->expectations[index].percentages != 0)
+        return percentage_result_of(scenario, index, runs, seeds, count);
+    return result_of(scenario, index, runs, seeds, count);
+}
+
+/* How far a failed value is from its limit. The value of `harm` is the number of limits that it exceeds. */
+static double failure_size(const struct expectation_result *result)
+{
+    if (result->expectation->list == EXPECT_HARM)
+        return result->value;
+    bool is_above_range = result->expectation->condition == CONDITION_BETWEEN && result->value > result->high;
+    return fabs(result->value - (is_above_range ? result->high : result->low));
+}
+
+/* Replaces the first failure by the worst one, and counts them all. */
+static void failures_rank(const struct scenario *scenario, uint32_t index, struct expectation_result *worst,
+                          const struct measures *const *runs, const uint64_t *seeds, size_t count)
+{
+    uint64_t failed = 1, first = worst->seed;
+    for (size_t run = 0; run < count; run++) {
+        if (seeds[run] == first)
+            continue;
+        struct expectation_result result = written_result_of(scenario, index, runs + run, seeds + run, 1);
+        failed += result.verdict == OUTCOME_FAILED;
+        bool is_worse = result.verdict == OUTCOME_FAILED && failure_size(&result) > failure_size(worst);
+        result_clear(is_worse ? worst : &result);
+        if (is_worse)
+            *worst = result;
+    }
+    worst->failed_runs = failed;
+}
+
 GArray *expect_judge(const struct scenario *scenario, const struct measures *const *runs, const uint64_t *seeds,
                      size_t count)
 {
     GArray *results = g_array_new(FALSE, TRUE, sizeof(struct expectation_result));
     g_array_set_clear_func(results, result_clear);
     for (uint32_t i = 0; i < scenario->expectation_count; i++) {
-        struct expectation_result result = scenario->expectations[i].percentages != 0
-                                               ? percentage_result_of(scenario, i, runs, seeds, count)
-                                               : result_of(scenario, i, runs, seeds, count);
+        struct expectation_result result = written_result_of(scenario, i, runs, seeds, count);
+        if (result.verdict == OUTCOME_FAILED && result.expectation->over == EXPECT_EVERY_RUN && !result.pooled)
+            failures_rank(scenario, i, &result, runs, seeds, count);
         g_array_append_val(results, result);
     }
     return results;

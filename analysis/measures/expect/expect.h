@@ -12,7 +12,9 @@ struct expectation_result {
     double value, half_width; /* the compared value, and for a mean the half-width of its interval; NAN: none */
     struct value_range range; /* of `value` */
     double low, high;         /* as in the expectation, but in messages where that has a percentage */
-    uint64_t seed;            /* with EVERY_RUN: the first run that is not held, or the first run */
+    uint64_t seed;            /* with EVERY_RUN: the worst failed run, else the first undecided one, else the first */
+    uint64_t failed_runs;     /* with EVERY_RUN */
+    uint64_t evidence_runs;   /* a pass without a guarantee rests on so many runs, see loss_evidence.h; 0: it has one */
     bool pooled;              /* ... but it was judged over all runs, and `seed` is the worst one */
     bool by_luck;             /* it would fail if the forgotten messages had been lost */
     char *gap;                /* why its value does not decide it; NULL: no such reason */
@@ -29,6 +31,9 @@ bool expectation_accepts(const struct scenario_expectation *expectation, double 
 /* Held if each value of the range meets the condition, failed if none does, and otherwise untested. */
 enum outcome_kind expectation_verdict(const struct scenario_expectation *expectation, double value,
                                       struct value_range range);
+
+/* expect_backstop.c: whether the expectation limits a time or an availability. */
+bool expectation_limits_service(const struct scenario_expectation *expectation, const struct measures *run);
 
 /* The messages that a producer group has attempted. */
 double producer_attempts(const struct measures *run, const struct scenario_producer *producer);

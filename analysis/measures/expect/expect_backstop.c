@@ -68,9 +68,8 @@ static bool tests(const struct question *question, const struct scenario_expecta
 
 /* ---- overload ---- */
 
-/* Whether the expectation limits a time or an availability. That includes publishing, because a real broker blocks its
- * producers once a backlog has filled its memory or disk. */
-static bool needs_capacity(const struct scenario_expectation *expectation, const struct measures *run)
+/* That includes publishing, because a real broker blocks its producers once a backlog has filled its memory or disk. */
+bool expectation_limits_service(const struct scenario_expectation *expectation, const struct measures *run)
 {
     if (expectation->list == EXPECT_HARM)
         return isfinite(harm_permitted(expectation, harm_kind_named("delivery_outage")));
@@ -160,7 +159,7 @@ static bool overload_explain(const struct question *question)
 {
     const struct scenario *scenario = question->scenario;
     if (!(queue_value(question, WHOLE_RUN, "jobs.load") > FULL_LOAD) ||
-        !needs_capacity(question->expectation, question->run))
+        !expectation_limits_service(question->expectation, question->run))
         return false;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++) {
         double load = queue_value(question, queue, "jobs.load");

@@ -262,6 +262,24 @@ static double with_unmet_fault(const struct expect_query *query, GString *why)
     return longest_s < scope_value(query, "outage.min_length") ? 0 : outage_if_waited(query, longest_s, longest_s);
 }
 
+/* Such a fault has tested nothing, because times and shares leave out the warm-up. */
+static char *warm_up_fault_reason(const struct expect_query *query, const struct measures *const *runs, size_t count)
+{
+    const struct scenario *scenario = query->scenario;
+    const struct fault_span *span = NULL;
+    for (size_t run = 0; run < count && expectation_limits_service(query->expectation, runs[0]); run++) {
+        span = fault_span_in_warm_up(scenario, runs[run]->fault_spans);
+        if (span == NULL || span->end_ns > scenario_publish_warm_up_ns(scenario))
+            return NULL;
+    }
+    if (span == NULL)
+        return NULL;
+    const struct scenario_fault *fault = &scenario->faults[span->fault];
+    double first_s = fault->recurring || fault->when.given ? 0 : floor(seconds(variate_at(&fault->at, 0)));
+    g_string_printf(query->advice, ". To measure it, add --set warm-up=%.0fs", first_s);
+    return g_strdup_printf("the fault '%s' was over before the warm-up ended", fault->name);
+}
+
 /* A window succeeds if all of its messages went to partitions that work, and so it splits the outage of another one. */
 static double with_dead_partition(const struct expect_query *query, GString *why)
 {
@@ -555,7 +573,7 @@ char *expectation_blind_spot(const struct scenario *scenario, const struct scena
     bool windows = g_str_has_prefix(measure_own_name(expectation->text), FORMAT_WINDOWED_OUTAGE);
     const char *listed = windows ? "max-outage" : measure_has(query.name, TRAIT_DILUTED) ? "diluted" : query.name;
     g_autofree char *name = g_strconcat(" ", listed, " ", NULL);
-    char *reason = NULL;
+    char *reason = warm_up_fault_reason(&query, runs, count);
     for (size_t i = 0; i < G_N_ELEMENTS(blind_spots) && reason == NULL; i++)
         if (strstr(blind_spots[i].names, name) != NULL)
             reason = spot_reason(&blind_spots[i], query, runs, seeds, count);

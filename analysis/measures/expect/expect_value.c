@@ -536,5 +536,9 @@ char *plain_row_path(const char *narrow)
     if (is_about(&expectation, "messages.lost"))
         return sibling_path(&expectation, "messages.lost_total");
     const struct term *first = first_term(&expectation);
-    return first != NULL ? sibling_path(&expectation, first->path) : g_steal_pointer(&path);
+    if (first == NULL)
+        return g_steal_pointer(&path);
+    g_autoptr(GString) overall = g_string_new(first->path);
+    g_string_replace(overall, ".publish.", ".overall.", 1);
+    return sibling_path(&expectation, overall->str);
 }

@@ -136,7 +136,7 @@ static void open_score(const struct open_messages *open, uint64_t sequence, cons
     if (failed && !rejected && !record_is_of_stage(open->record))
         groups_count(open->recorder, open->record, GROUP_FAILED);
     groups_message_open(open->recorder, open->record, entry, end == LETTER_KEPT);
-    if (processed || (failed && !delivered))
+    if (processed || (failed && !delivered && !pipeline_result_is_dropped(open->recorder, open->record, sequence)))
         return;
     if (end == LETTER_KEPT) {
         if (scenario_model(open->recorder->scenario)->facts.keeps_messages)

@@ -8,6 +8,7 @@
 #include "analysis/measures/series/periods.h"
 #include "models/contract/observed_clients.h"
 #include "models/contract/pipelines.h"
+#include "sim/scenario/pipeline.h"
 
 struct result_sources { /* of a stage's publisher: the producer groups of the originals, which outlive their records */
     uint16_t current;
@@ -214,6 +215,15 @@ static bool task_is_covered(struct recorder *recorder, const struct job_message 
         return true;
     task->counted = true;
     return false;
+}
+
+bool pipeline_result_is_dropped(const struct recorder *recorder, const struct producer_record *record,
+                                uint64_t sequence)
+{
+    if (!record_is_of_stage(record) || !publisher_drops_results(recorder->scenario, record->scenario))
+        return false;
+    const struct job_message *message = message_of(recorder, record, sequence);
+    return message != NULL && !message->crashed && (message->fate == JOB_ABANDONED || message->fate == JOB_REJECTED);
 }
 
 bool pipeline_covers(struct recorder *recorder, const struct producer_record *record, uint64_t sequence, bool goes_on)

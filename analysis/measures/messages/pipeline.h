@@ -29,6 +29,9 @@ void pipeline_load_ends(struct pipeline *pipeline);
 /* The counts of the stages' publishers, which the totals leave out. */
 struct message_counts *pipeline_inner_counts(struct pipeline *pipeline);
 
+/* Whether its stage has given this result up for good. The job was accepted, so it is lost and no failed publish. */
+bool pipeline_result_is_dropped(const struct recorder *recorder, const struct producer_record *record,
+                                uint64_t sequence);
 /* At the end of the run, once for each open message: whether another message counts in its place. */
 bool pipeline_covers(struct recorder *recorder, const struct producer_record *record, uint64_t sequence, bool goes_on);
 /* Counts a result that is pending, or else lost, for the producer group of its original. */

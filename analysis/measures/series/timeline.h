@@ -29,7 +29,7 @@ struct fault_target { /* an actor, or the link between two */
 #define SPAN_TARGETS 24 /* all links between two groups of 9 nodes */
 struct fault_span {     /* from its begin at the first target to its end at the last one */
     uint32_t fault;
-    uint32_t holding; /* bit per queue, modulo 32: it was struck while a consumer held a confirmed message */
+    uint32_t holding; /* bit per queue, modulo 32: it was struck while it had a confirmed, unfinished message */
     int64_t begin_ns, end_ns;
     uint32_t met_job; /* 1: a job was waiting or came due while this was the latest fault, and any was active */
     uint32_t target_count;
@@ -49,7 +49,7 @@ void timeline_waiting(struct timeline *timeline, int64_t now_ns, uint64_t messag
 void timeline_fault(struct timeline *timeline, int64_t now_ns, uint32_t fault, bool begins);
 /* Adds a target to the latest span of a fault, unless the span has it. */
 void timeline_target(struct timeline *timeline, uint32_t fault, struct fault_target target);
-/* The fault has struck this queue while a consumer had yet to acknowledge a confirmed message. */
+/* The fault has struck this queue or one of its workers while a confirmed message was unfinished. */
 void timeline_holding(struct timeline *timeline, uint32_t fault, uint32_t queue);
 /* A job is in the system during a fault. */
 void timeline_job_met(struct timeline *timeline);

@@ -1,10 +1,10 @@
-/* Decides whether a steady load exceeds what a queue's workers finish, and computes `jobs.load` and `jobs.overload`.
- * The scenario gives a lower bound and an estimate (steady_load.h). The run can confirm or refute the estimate, and
- * reveals the bottlenecks that it lacks.
+/* Decides whether a queue keeps up with a steady load, and computes `jobs.load` and `jobs.overload`. The scenario gives
+ * a lower bound and an estimate for workers and dependencies (steady_load.h). The run can confirm or refute the
+ * estimate, and reveals any other bottleneck, such as a slow group of workers, a disk or a link.
  *
- * It counts the jobs that come due and the jobs that a worker starts for the first time. Starts are compared, because
- * long jobs also pile up in a healthy system until the first ones end. A queue is overloaded if its waiting jobs grow
- * in each quarter of a time without faults, and in all by more than chance explains. An attempt that a saturated
+ * It follows the age of the oldest job that still waits for its confirm or its first start. Work does not count,
+ * because long jobs also pile up in a healthy system until the first ones end. Whatever the bottleneck is, that age
+ * grows in proportion to the time under an overload, and stays bounded otherwise. An attempt that a saturated
  * dependency turns away is no start. */
 #ifndef CRASHQ_MEASURES_OVERLOAD_H
 #define CRASHQ_MEASURES_OVERLOAD_H
@@ -13,6 +13,8 @@
 
 #define OVERLOAD_RECOVERY_NS (60 * NS_PER_S) /* clients can take this long to return after a fault */
 #define FULL_LOAD (1 + 1e-6)                 /* times are whole nanoseconds, so a load of exactly 1 can be rounded up */
+/* An excess of 5 % lets the waits grow to 4.8 % of the time, so a queue with far shorter ones keeps up. */
+#define SHORT_WAIT_SHARE 0.01
 
 /* False if the load or the number of workers changes by design, or if the broker or the program is real. */
 bool overload_is_observable(const struct scenario *scenario);

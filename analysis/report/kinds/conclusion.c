@@ -303,19 +303,11 @@ static bool near_losses_add(struct report *report, const GPtrArray *entries)
     return true;
 }
 
-/* Faults that made some entry lose messages were no idle test. */
 void entries_notes_add(const struct subject *subject, const GPtrArray *entries)
 {
-    const char *lost = score_rows[SCORE_LOST].path;
     bool shows_risks = field(subject->result, "matrix.has_waits") != NULL;
-    bool warned = near_losses_add(subject->report, entries);
-    if (warned && shows_risks) /* its table has a row for them */
+    if (near_losses_add(subject->report, entries) && shows_risks) /* its table has a row for them */
         report_last(subject->report)->detail = true;
-    guint idle = subject->report->blocks->len;
-    idle_answer_add(subject);
-    for (; idle < subject->report->blocks->len; idle++)
-        ((struct page_block *)subject->report->blocks->pdata[idle])->detail |=
-            warned || entry_interval(entries_extreme(entries, lost, +1), lost).centre > 0;
     precision_answer_add(subject);
     unsupported_add(subject->report, entries);
     caveats_add(subject->report, entries, "doubts", NULL);

@@ -362,7 +362,8 @@ static void rounds_add(const struct subject *subject)
     report_labelled(subject->report, BLOCK_ANSWER, "unfinished", "the search ended early (reason: %s)%s%s",
                     field_text(result, "truncated_by"), words != NULL ? ", in the round for " : "",
                     words != NULL ? words : "")
-        ->detail = result_outcome(result) == OUTCOME_HELD && !field_is(result, "truncated_by", "interruption");
+        ->detail = result_outcome(result) == OUTCOME_HELD && !field_is(result, "truncated_by", "interruption") &&
+                   !field_is(result, "truncated_by", "memory");
     if (field_is(result, "truncated_by", "interruption"))
         report_case(subject->report, OUTCOME_UNTESTED, "the search was interrupted", "the search finished");
 }

@@ -270,8 +270,6 @@ void report_of_hunt(struct subject *subject)
     /* The seeds of a swarm are not independent. */
     if (report_verdict(report) == &outcome_rows[OUTCOME_HELD] && !hunt_is_swarm(subject))
         report_add(report, BLOCK_ANSWER, "%s", bound);
-    if (!load_is_aside(subject))
-        idle_answer_add(subject);
     marks_add(subject);
     bool fixed = subject_has(subject, "fixed.yaml");
     GString *line = command_begin(subject, "hunt", subject_variant(subject));

@@ -319,8 +319,6 @@ void report_of_tuning(struct subject *subject)
         answers_add(subject, winner, path);
     verdict_add(subject, winner);
     excluded_say(subject);
-    if (field(subject->result, "idle") != NULL)
-        idle_answer_add(subject);
     if (winner != NULL)
         winner_add(subject, winner, path);
     candidates_add(subject, path);

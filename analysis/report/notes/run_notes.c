@@ -114,8 +114,6 @@ void run_notes_add(const struct subject *subject)
         near_loss_note_add(subject);
         if (has_workload)
             workload_note_add(subject);
-        else
-            idle_answer_add(subject);
     }
     for (guint i = first; i < blocks->len; i++) {
         struct page_block *note = blocks->pdata[i];

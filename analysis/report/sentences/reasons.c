@@ -50,6 +50,10 @@ static void failed_append(GString *text, struct json_object *entry, struct json_
     bool is_one_value = g_str_has_prefix(condition, " = ") && strstr(wanted, "..") == NULL;
     bool is_exact = is_one_value && g_ascii_strtod(wanted, NULL) > 0; /* it may be meant as a limit */
     g_string_append_printf(text, ", expected %s%s", is_exact ? "exactly " : "", wanted);
+    double failed = field_number(expectation, "failed_runs"), runs = field_number(entry, "runs");
+    if (failed > 0 && runs > 1)
+        g_string_append_printf(text, " (%.0f of %.0f runs failed%s)", failed, runs,
+                               failed > 1 ? ", and this is the worst" : "");
 }
 
 static void failures_append(GString *text, struct json_object *entry)
@@ -129,6 +133,9 @@ static void passes_append(GString *text, struct json_object *entry)
         if (!field_is(item, "held", "true"))
             continue;
         g_string_append(clause_begin(text), field_text(item, "text"));
+        if (field(item, "evidence_runs") != NULL)
+            g_string_append_printf(text, " (no loss in %s runs in which a fault met messages, but no guarantee)",
+                                   field_text(item, "evidence_runs"));
         double limit = field_number(item, "limit"), actual = field_number(item, "actual");
         for (const struct scope *scope = scopes; scope < scopes + G_N_ELEMENTS(scopes); scope++) {
             double wider = field_number(entry, scope->wider);

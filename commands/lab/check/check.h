@@ -23,6 +23,7 @@ struct checked {
     bool is_one_queue;                 /* of a scenario with several; see failing_queue_find() */
     gint64 began_us;
     double seconds;
+    bool has_memory_budget; /* --memory */
 };
 
 /* ---- check_search.c ---- */

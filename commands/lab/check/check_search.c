@@ -131,6 +131,7 @@ void checked_search(struct checked *checked, const struct search_wishes *wishes)
 {
     struct searching searching = {.checked = checked, .wishes = wishes};
     progress_begin(&searching.progress, wishes->quiet);
+    checked->has_memory_budget = wishes->memory_bytes != 0;
     struct check_options check = {
         .start = checked->start,
         .jobs = wishes->jobs != 0 ? wishes->jobs : g_get_num_processors(),

@@ -99,6 +99,10 @@ static char *checked_untested(const struct checked *checked)
                                result->truncated_by, limit_remedy(result));
     if (result->verdict == CHECK_TRUNCATED && result->round_count == 0)
         return g_strdup_printf("no round was finished (reason: %s)%s", result->truncated_by, limit_remedy(result));
+    /* The same command would search further on another machine, so the user has not chosen these bounds. */
+    if (g_strcmp0(result->truncated_by, "memory") == 0 && !checked->has_memory_budget)
+        return g_strdup("the machine's memory ended the search early. To accept the bounds that it has covered, give "
+                        "its memory with --memory");
     char *reason = property_untested(checked);
     reason = reason != NULL ? reason : expectations_untested(checked);
     reason = reason != NULL ? reason : fate_undecided(checked);

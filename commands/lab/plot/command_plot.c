@@ -305,9 +305,9 @@ static int plot_results(const struct plot_options *options)
     if (options->measure != NULL && (drawing.measures = figure_measures_parse(options->measure, false)) == NULL)
         return EXIT_USAGE;
     struct results *results = results_read(options->files, options->only, &status);
-    if (options->measure != NULL && results != NULL && !outages_are_exact(results->trees->pdata[0])) {
+    if (options->measure != NULL && results != NULL) {
         g_strfreev(drawing.measures);
-        drawing.measures = figure_measures_parse(options->measure, true);
+        drawing.measures = figure_measures_of(options->measure, results);
     }
     drawing.texts = texts_gather(options);
     g_autoptr(GPtrArray) notes = g_ptr_array_new_with_free_func(g_free);

@@ -100,7 +100,7 @@ int report_keep_measures(struct report *report, const char *directory, const cha
     struct results *results = results_read(directories, NULL, &status);
     if (results == NULL)
         return status;
-    g_auto(GStrv) paths = figure_measures_parse(written, !outages_are_exact(results->trees->pdata[0]));
+    g_auto(GStrv) paths = figure_measures_of(written, results);
     const char *lacking = paths != NULL ? measure_lacking(results, paths) : NULL;
     if (lacking != NULL)
         cli_say(stderr, "crashq: --measure: %s has no values of %s\n", directory, lacking);

@@ -41,6 +41,9 @@ static bool profile_apply(GString *text, const char *name)
     }
     if (profile_has_design(scenario->profile, DESIGN_QUORUM))
         line_replace(text, "replication: passive-sync ", "replication: quorum       ");
+    if (scenario->queues[0].is_log) /* a partition has one reader, and one worker cannot keep up */
+        line_replace(text, "#partitions: 6                    # needs 'kind'; only if passive",
+                     "partitions: 6                     # each has one reader");
     scenario_free(scenario);
     return true;
 }

@@ -57,6 +57,10 @@ void expectations_json(struct json *json, const struct experiment *experiment)
         json_number(json, "actual", result->value);
         json_range(json, "bounds", result->range);
         json_string(json, "got", result->actual);
+        if (result->failed_runs > 0)
+            json_unsigned(json, "failed_runs", result->failed_runs);
+        if (result->evidence_runs > 0)
+            json_unsigned(json, "evidence_runs", result->evidence_runs);
         if (result->gap != NULL)
             json_string(json, "why", result->gap);
         if (result->verdict != OUTCOME_HELD)

@@ -5,11 +5,10 @@
  * harm_kinds in hexadecimal. The next bit stands for forgotten messages. */
 #include "commands/study/experiment/experiment.h"
 
-#include <math.h>
 #include <string.h>
 
-#include "analysis/measures/series/timeline.h"
 #include "analysis/result/json.h"
+#include "commands/study/runs/loss_evidence.h"
 
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
 enum { FORGOTTEN_BIT = HARM_KINDS };
@@ -22,27 +21,11 @@ struct risk *risk_new(uint32_t queue_count)
     return risk;
 }
 
-static char queue_letter(const char *name, uint32_t queue, const struct measures *measures)
+static char queue_letter(const struct world_shape *shape, uint32_t queue, const struct measures *measures)
 {
-    g_autofree char *subject = measures_subject("queues", name);
-    g_autofree char *at_risk = g_strconcat(subject, ".messages.at_risk", NULL);
-    g_autofree char *confirmed = g_strconcat(subject, ".messages.acknowledged", NULL);
-    double waiting = measures_get(measures, at_risk).value;
-    if (isnan(waiting) || measures_get(measures, confirmed).value == 0)
+    if (!queue_is_exposed(shape, queue))
         return SPARED;
-    for (guint i = 0; measures->fault_spans != NULL && i < measures->fault_spans->len; i++)
-        waiting += g_array_index(measures->fault_spans, struct fault_span, i).holding >> queue % 32 & 1;
-    g_autofree char *forgotten = g_strconcat(subject, ".messages.forgotten", NULL);
-    waiting += fmax(0, measures_get(measures, forgotten).value); /* they show the risk, too */
-    return waiting == 0 ? EMPTY : WAITING;
-}
-
-/* A real broker, a real program or another model can have a bug that only waiting messages reveal. */
-static bool queue_could_lose(const struct world_shape *shape, uint32_t queue)
-{
-    const struct scenario *scenario = shape->scenario;
-    return scenario_is_real(scenario) || scenario->guest != NULL || scenario->model != MODEL_BROKER ||
-           queue_may_forget(shape, queue);
+    return run_meets_messages(shape, measures, queue) ? WAITING : EMPTY;
 }
 
 char *risk_word(const struct world_shape *shape, const struct run_result *result)
@@ -52,10 +35,7 @@ char *risk_word(const struct world_shape *shape, const struct run_result *result
     unsigned harms = 0;
     word[0] = measures_get(result->measures, "messages.lost").value > 0 ? LOSS : NO_LOSS;
     for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
-        if (queue_could_lose(shape, queue))
-            word[queue + 1] = queue_letter(scenario->queues[queue].name, queue, result->measures);
-        else
-            word[queue + 1] = SPARED;
+        word[queue + 1] = queue_letter(shape, queue, result->measures);
     for (size_t kind = 0; kind < HARM_KINDS; kind++)
         harms |= run_harm(scenario, result, kind) > 0 ? 1u << kind : 0;
     if (measures_get(result->measures, "messages.forgotten").value > 0)

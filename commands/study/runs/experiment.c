@@ -88,15 +88,25 @@ bool run_decides_expectations(const struct scenario *scenario, const struct run_
     return true;
 }
 
+/* The first expectation that single runs have failed; NULL: none, or the experiment is not judged yet. */
+static const struct expectation_result *first_run_failure(const struct experiment *experiment)
+{
+    for (guint i = 0; experiment->expectations != NULL && i < experiment->expectations->len; i++)
+        if (g_array_index(experiment->expectations, struct expectation_result, i).failed_runs > 0)
+            return &g_array_index(experiment->expectations, struct expectation_result, i);
+    return NULL;
+}
+
 const struct run_result *experiment_telling_run(const struct experiment *experiment)
 {
     const struct run_result *finding = NULL, *doubtful = NULL;
     for (guint i = 0; i < experiment->results->len; i++) /* a broken promise precedes a failed expectation */
         if (properties_any(run_violated(experiment, experiment->results->pdata[i])))
             return experiment->results->pdata[i];
+    const struct expectation_result *failure = first_run_failure(experiment);
     for (guint i = 0; i < experiment->results->len; i++) {
         const struct run_result *result = experiment->results->pdata[i];
-        if (run_failed_expectation(experiment, result) != NULL)
+        if (failure != NULL ? result->seed == failure->seed : run_failed_expectation(experiment, result) != NULL)
             return result;
         if (finding == NULL && properties_any(run_findings(experiment, result)))
             finding = result;

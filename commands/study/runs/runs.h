@@ -78,6 +78,8 @@ struct experiment {
     guint64 asked;               /* number of runs; larger than the number of results if interrupted */
     double precision;            /* that the result must report on; 0: none */
     gint64 wall_us;
+    bool is_probed;                  /* see capacity_probe.h */
+    struct run_result *probe;        /* NULL: there is none */
     struct explanation *explanation; /* see explain.h; NULL: none was sought */
     void (*explanation_free)(struct explanation *explanation);
 };

@@ -268,14 +268,38 @@ static bool number_read(const char *path, const char *label, uint64_t *ret_numbe
     return found;
 }
 
+/* Lowers *bytes to what this control group and each one above it has left. A container often sees its own group as the
+ * root, so the path need not exist. */
+static void cgroup_room_apply(const char *mount, char *group, const char *limit_file, const char *usage_file,
+                              uint64_t *bytes)
+{
+    for (char *end = group + strlen(group); end != NULL; end = strrchr(group, '/')) {
+        char limit_path[PATH_MAX], usage_path[PATH_MAX];
+        uint64_t limit, used;
+        *end = '\0';
+        snprintf(limit_path, sizeof limit_path, "%s%s/%s", mount, group, limit_file);
+        snprintf(usage_path, sizeof usage_path, "%s%s/%s", mount, group, usage_file);
+        if (number_read(limit_path, "", &limit) && number_read(usage_path, "", &used) && limit > used &&
+            limit - used < *bytes)
+            *bytes = limit - used;
+    }
+}
+
 uint64_t system_available_bytes(void)
 {
-    uint64_t bytes = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE) / 2, kib, limit, used;
+    uint64_t bytes = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE) / 2, kib;
     if (number_read("/proc/meminfo", "MemAvailable:", &kib))
         bytes = kib * 1024;
-    if (number_read("/sys/fs/cgroup/memory.max", "", &limit) &&
-        number_read("/sys/fs/cgroup/memory.current", "", &used) && limit > used && limit - used < bytes)
-        bytes = limit - used;
+    FILE *groups = fopen("/proc/self/cgroup", "re");
+    if (groups == NULL)
+        return bytes;
+    char line[1024], group[sizeof line];
+    while (fgets(line, sizeof line, groups) != NULL)
+        if (sscanf(line, "0::%1023[^\n]", group) == 1)
+            cgroup_room_apply("/sys/fs/cgroup", group, "memory.max", "memory.current", &bytes);
+        else if (sscanf(line, "%*[0-9]:memory:%1023[^\n]", group) == 1)
+            cgroup_room_apply("/sys/fs/cgroup/memory", group, "memory.limit_in_bytes", "memory.usage_in_bytes", &bytes);
+    fclose(groups);
     return bytes;
 }
 

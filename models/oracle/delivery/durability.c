@@ -126,6 +126,11 @@ static void live_judge(struct judgement *judgement, struct live *live, const str
         judge_exercise(judgement, PROPERTY_DURABILITY);
     if (confirmed && live->in_flight == 0 && !live_held_by_nodes(oracle, live, producer->config.queue))
         live_lost(judgement, live, message);
+    if (live->unsettled && !live_held_by_nodes(oracle, live, producer->config.queue)) {
+        struct mismatch mismatch = loss_mismatch(oracle, live, message->route);
+        judge_finding(judgement, PROPERTY_DURABILITY, message, &mismatch);
+        live->unsettled = 0;
+    }
     if ((!confirmed || (live->flags & LIVE_LOST) != 0) && live_is_over(oracle, live)) {
         death_remember(judgement, producer, live, message->sequence);
         live_forget(oracle, producer, live, message->sequence);
@@ -266,6 +271,8 @@ void durability_removed(struct judgement *judgement)
         return;
     struct live_copies *copies = &live->at[seen->actor];
     live->at[seen->actor].wiped = 0;
+    if (seen->kind != OBSERVE_DISCARDED)
+        live->unsettled = 0;
     if (repair_begins_again(judgement))
         live->at[seen->actor].wiped = 1;
     if (seen->position != 0 && copies->written > 0) {
@@ -345,6 +352,22 @@ static void durability_ends(struct oracle *oracle, const struct message *message
     live->held = 0;
     if (live_is_over(oracle, live))
         live_end(oracle, producer, message->sequence);
+}
+
+/* A worker can acknowledge a message to a leader that is already dead. If its successor lacks the message, the broker
+ * has forgotten it, although nothing is lost. A run reports that for a queue without the guarantee, because it shows
+ * that the run was lucky. */
+void durability_ack_sent(struct judgement *judgement)
+{
+    struct oracle *oracle = judgement->oracle;
+    const struct message *message = &judgement->seen->message;
+    struct live *live = message_live(oracle, message);
+    if (live == NULL || !oracle->config.reviews || (judgement->seen->flags & FRAME_NEGATIVE) != 0 ||
+        observer_view(judgement)->config.auto_ack || !routable(oracle, message))
+        return;
+    bool is_promised = properties_has(queue_state(oracle, message->route)->config.promised, PROPERTY_DURABILITY);
+    if (!is_promised && (live->flags & (LIVE_CONFIRMED | LIVE_DONE | LIVE_LOST)) == LIVE_CONFIRMED)
+        live->unsettled = live_held_by_nodes(oracle, live, message->route);
 }
 
 /* An acknowledgement settles the message. So does a rejection without requeue, unless its dead letter must arrive. */
@@ -443,10 +466,11 @@ void durability_arrived(struct judgement *judgement, const struct unacked_delive
 /* Copies on nodes outside the new in-sync set do not count any more. */
 static void live_viewed(struct judgement *judgement, struct live *live, const struct message *message)
 {
-    if ((live->flags & LIVE_CONFIRMED) == 0)
-        return;
-    replicas_agree_answered(judgement, live, message);
-    live_judge(judgement, live, message);
+    bool confirmed = (live->flags & LIVE_CONFIRMED) != 0;
+    if (confirmed)
+        replicas_agree_answered(judgement, live, message);
+    if (confirmed || live->unsettled)
+        live_judge(judgement, live, message);
 }
 
 static void live_inherited(struct judgement *judgement, struct live *live, const struct message *message)

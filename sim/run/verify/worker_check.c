@@ -80,6 +80,7 @@ static struct worker_config worker_config_of(const struct world_shape *shape, ui
         .may_fail = client->reject_ppm != 0 || client->poison_every != 0 || client->attempt_flags != 0,
         .acks_each = !client_is_member(client) && !client->auto_ack && client->ack_every <= 1,
         .acks_first = client->acks_first,
+        .drops_results = client->in_pipeline && config_of(shape, client->publisher)->acks_first,
         .remembers = client->dedupe_window != 0,
     };
     if (client->uses_store)

@@ -2,6 +2,7 @@
  * and the limits for memory and disk alarms. */
 #include <string.h>
 
+#include "sim/scenario/keys/ignored.h"
 #include "sim/scenario/loading.h"
 #include "sim/scenario/profiles/profile.h"
 #include "sim/scenario/sections/load_pipeline.h"
@@ -99,6 +100,13 @@ static void queue_read(struct loading *loading, const struct tree_node *map, str
         problem_add(&loading->problems, tree_get(map, "overflow")->at, "%s: write 'overflow: reject'",
                     queue->quorum ? "a quorum queue makes no dead letters of rejected publishes"
                                   : "the queue has no 'dead-letter'");
+    /* RabbitMQ does not look for an idle consumer first (rabbit_amqqueue_process.erl: will_overflow). */
+    bool rejects_all = rules->has_max_length && rules->max_length == 0 && rules->overflow == OVERFLOW_REJECT;
+    if (rejects_all && !queue->quorum &&
+        ignored_report(loading, tree_get(map, "max-length")->at, true,
+                       "with 'overflow: reject', a 'max-length' of 0 rejects every publish, even if a worker is idle. "
+                       "To drop only the jobs that find all workers busy, write 'overflow: drop-head'"))
+        ignored_correct(loading, map, "overflow", "drop-head");
     if (queue->fall_back_ns > 0 && queue->replication == REPLICATION_PASSIVE &&
         queue->confirm_after == CONFIRM_AFTER_PRIMARY)
         problem_add(

@@ -146,7 +146,8 @@ static bool fault_is(const struct tree_node *fault, guint number, const char *na
 
 static void walk_faults(struct walk *walk, struct tree_node *list)
 {
-    for (guint i = 0, number = 0; list && list->kind == TREE_LIST && i < list->items->len; i++) {
+    guint number = 0;
+    for (guint i = 0; list && list->kind == TREE_LIST && i < list->items->len; i++) {
         struct tree_node *fault = g_ptr_array_index(list->items, i);
         number += !fault_is_ending(fault);
         if (fault->kind != TREE_MAP || !fault_is(fault, number, part(walk)->text))
@@ -160,7 +161,11 @@ static void walk_faults(struct walk *walk, struct tree_node *list)
         walk_keys(walk, IN_FAULT, fault);
         return;
     }
-    no_such(walk, "faults", NULL);
+    /* A new fault must have the name that it gets at the end of the list, so that a typo adds none. */
+    if (number > 0 && is_last(walk) && walk->value->kind == TREE_MAP && fault_is(walk->value, number + 1, part(walk)->text))
+        g_ptr_array_add(list->items, g_steal_pointer(&walk->value));
+    else
+        no_such(walk, "faults", NULL);
 }
 
 /* cluster.detector.poll, cluster.detector.2.timeout. Without a list in this tree, the position stays a key until the

@@ -126,8 +126,10 @@ static void variants_load(struct loading *loading, const struct tree_node *root,
                           const struct dimensions *dimensions, const char *const *sets, GPtrArray *scenarios)
 {
     uint32_t points = dimensions ? dimensions_points(dimensions) : 0;
-    if (variants->items->len / 2 > (candidates_listed(root) ? CANDIDATES_MAX : VARIANTS_MAX)) {
-        problem_add(&loading->problems, variants->at, "a scenario has at most %d variants", VARIANTS_MAX);
+    int most = candidates_listed(root) ? CANDIDATES_MAX : VARIANTS_MAX;
+    if (variants->items->len / 2 > (guint)most) {
+        problem_add(&loading->problems, variants->at, "a scenario has at most %d %s", most,
+                    candidates_listed(root) ? "candidates" : "variants");
         return;
     }
     if ((guint64)values_count(root) * (variants->items->len / 2) * (1 + points) > VARIANTS_VALUES_MAX) {

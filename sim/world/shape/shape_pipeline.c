@@ -26,6 +26,8 @@ static void worker_pair(struct world_shape *shape, uint32_t worker, uint32_t gro
         CHECK(shape->actors[actor].kind == CLIENT_PRODUCER && shape->actors[actor].group == group);
         shape->client[actor - shape->node_count].in_pipeline = 1;
         shape->client[actor - shape->node_count].worker = worker;
+        shape->client[actor - shape->node_count].acks_first =
+            publisher_drops_results(shape->scenario, &shape->scenario->producers[group]);
     }
 }
 

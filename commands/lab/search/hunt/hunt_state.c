@@ -10,6 +10,7 @@
 #include "commands/lab/search/internal.h"
 #include "commands/lab/search/swarm/branches.h"
 #include "commands/study/folder/folder.h"
+#include "commands/study/runs/loss_evidence.h"
 #include "models/base/host/host_guard.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml/yaml_tree.h"
@@ -106,6 +107,14 @@ static const struct scenario *hunt_faults(const struct hunt *hunt)
     return hunt_generates(hunt) ? NULL : hunt->shape->scenario;
 }
 
+static char *evidence_lack_of(const struct hunt *hunt)
+{
+    g_autofree guint64 *met = g_new0(guint64, hunt->risk->queue_count);
+    for (uint32_t queue = 0; queue < hunt->risk->queue_count; queue++)
+        met[queue] = hunt->risk->queues[queue].injected - hunt->risk->queues[queue].empty;
+    return loss_evidence_lack(hunt->shape, met, hunt->risk->runs);
+}
+
 /* What no seed has tested, or NULL. Free it with g_free(). */
 static char *hunt_vacuous(const struct hunt *hunt)
 {
@@ -116,7 +125,7 @@ static char *hunt_vacuous(const struct hunt *hunt)
         return g_strdup_printf("the fault '%s' never occurred. 'crashq run' shows why",
                                hunt_scenario(hunt)->faults[fault].name);
     if (hunt->testing > 0)
-        return NULL;
+        return hunt_faults(hunt) != NULL ? evidence_lack_of(hunt) : NULL;
     return g_strdup(hunt->untested != NULL ? hunt->untested
                     : hunt->swarm != NULL  ? "no fault occurred"
                                            : "no seed tested all guarantees and expectations");

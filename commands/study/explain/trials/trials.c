@@ -348,6 +348,7 @@ int trials_status(const struct experiment *changed, GPtrArray *runs)
     experiment_judge(&judged);
     int status = experiment_status(&judged);
     g_array_unref(judged.expectations);
+    run_result_free(judged.probe);
     return status;
 }
 

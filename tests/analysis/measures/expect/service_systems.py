@@ -1,4 +1,4 @@
-"""Generates the systems on which test_backstop.py checks its laws. Each function maps a seed to a scenario."""
+"""Generates the systems on which the tests of this folder check their laws. Each function maps a seed to a scenario."""
 import math
 import random
 
@@ -77,3 +77,89 @@ def loaded(seed, low, high):
     if rng.random() < .5:
         scenario["faults"] = [{"at": "20s", "kill": "n1", "restart": "1s"}]
     return scenario
+
+
+BOTTLENECKS = ["pool", "group", "worker", "dependency", "disk", "link", "cpu", "partition"]
+
+
+def bottlenecked(seed, low, high):
+    """One resource has a load between `low` and `high`, in a short run whose loose expectations it meets. Half of them have an early fault."""
+    rng = random.Random(f"bottlenecked system {seed}")
+    kind, rate, load = BOTTLENECKS[seed % len(BOTTLENECKS)], log_uniform(rng, 2, 50), rng.uniform(low, high)
+    time, size = rng.choice(["{}", "exponential({})"]), rng.choice([20_000, 100_000, 500_000])
+    worker = {"queue": "q", "count": 4, "service": duration(.2 / rate)}
+    scenario = {"seed": seed, "duration": "30s", "drain": {"for": "5min"}, "queues": {"q": {}},
+                "producers": {"p": {"queue": "q"} | rng.choice([{"rate": f"{rate:.3f}/s"}, {"every": duration(1 / rate)}])}, "consumers": {"w": worker},
+                "expect": rng.choice([{"on-time": "95% within 2min"}, {"max-outage": "3min"}, {"completion.p50": "1min"}])}
+    if kind == "pool":
+        worker |= {"service": time.format(duration(4 * load / rate)), "prefetch": rng.choice([1, 100])}
+    elif kind in ("group", "worker"):  # round-robin gives each worker the same share, as long as its prefetch lasts
+        slow = 4 if kind == "group" else 1
+        scenario["consumers"]["slow"] = {"queue": "q", "count": slow, "prefetch": 1000, "service": time.format(duration((4 + slow) * load / rate))}
+    elif kind == "dependency":
+        scenario["dependencies"] = {"db": {"concurrency": 2, "service": time.format(duration(2 * load / rate))}}
+        worker |= {"calls": "db", "count": 30, "prefetch": 1}
+    elif kind == "partition":  # as many keys as it takes to spread the load evenly
+        partitions = rng.choice([2, 8, 32])
+        scenario["queues"]["q"] = {"kind": "log", "partitions": partitions}
+        scenario["producers"]["p"]["keys"] = 100_000
+        worker |= {"count": partitions, "commit": "manual", "service": time.format(duration(partitions * load / rate)), "poll-timeout": "10h"}
+        scenario["drain"]["for"] = "1h"
+    elif kind == "cpu":
+        scenario["cluster"] = {"cpu": duration(load / rate)}
+    else:
+        scenario["producers"]["p"]["size"] = f"{size}B"
+        bandwidth = {"bandwidth": f"{round(size * rate / load)}B/s"}
+        scenario |= {"cluster": {"disk": bandwidth}} if kind == "disk" else {"network": bandwidth}
+    if rng.random() < .5:
+        scenario["faults"] = [{"at": f"{rng.randint(1, 10)}s", "kill": "consumer w.1", "restart": "1s"}]
+    return scenario
+
+
+def unsafe(seed):
+    """A queue whose settings cannot survive the scenario's fault."""
+    rng = random.Random(f"unsafe system {seed}")
+    leader, worker = "leader of q", "consumer w"
+    nodes, queue, producer, consumer, fault = [
+        (1, {"fsync": "never"}, {}, {}, {"power-off": "n1"}),
+        (1, {"fsync": {"background": "2s"}}, {}, {}, {"power-off": "n1"}),
+        (1, {"durable": False}, {}, {}, {"kill": "n1"}),
+        (1, {}, {"persistent": False}, {}, {"kill": "n1"}),
+        (1, {}, {}, {}, {"kill": "n1", "disk": "wipe"}),
+        (1, {}, {"confirms": False}, {}, {"power-off": "n1"}),
+        (1, {}, {}, {"ack": "auto"}, {"kill": worker}),
+        (1, {}, {}, {"ack": "first"}, {"kill": worker}),
+        (3, {"replication": "passive-async"}, {}, {}, {rng.choice(["kill", "power-off"]): leader}),
+        (3, {"replication": "passive-async", "ship": {"every": "200ms"}}, {}, {}, {"power-off": leader}),
+        (3, {"replication": "passive-async"}, {}, {}, {"isolate": leader}),
+        (3, {"replication": "passive-sync", "fsync": "never"}, {}, {}, {"power-off": "all"}),
+        (3, {"replication": "quorum"}, {}, {}, {"kill": "all", "disk": "wipe"}),
+        (3, {"replication": "quorum"}, {}, {"ack": "auto"}, {"power-off": leader}),
+    ][seed % 14]
+    rate = log_uniform(rng, .5, 50)
+    fault |= {"at": rng.choice(["8s", "uniform(5s..10s)"]), "for" if "isolate" in fault else "restart": "5s"}
+    return {"seed": seed, "duration": "20s", "cluster": {"nodes": nodes}, "queues": {"q": queue},
+            "producers": {"p": {"queue": "q", "rate": f"{rate:.2f}/s"} | producer},
+            "consumers": {"w": {"queue": "q", "service": duration(log_uniform(rng, .001, .5) / rate)} | consumer},
+            "faults": [fault], "expect": {"lost": 0}}
+
+
+def safe(seed):
+    """A healthy system, with or without a profile, under a fault that its settings are meant to survive."""
+    rng = random.Random(f"safe system {seed}")
+    profile, replication = [(None, "none"), (None, "passive-sync"), (None, "quorum"), (None, "active"), ("rabbitmq", "quorum"), ("rabbitmq-3.13", "passive-sync"),
+                            ("kafka", "passive-sync"), ("nats", "quorum")][seed % 8]
+    rate, workers = log_uniform(rng, 1, 50), rng.randint(1, 4)
+    queue = {"replication": replication} | ({"min-in-sync": 2, "partitions": workers} if profile == "kafka" else {})
+    node = "n1" if replication in ("none", "active") else rng.choice(["leader of q", "follower"])
+    fault = rng.choice([None, {"kill": node, "restart": "5s"}, {"power-off": node, "restart": "5s"}, {"isolate": node, "for": "5s"},
+                        {"pause": node, "for": "2s"}, {"kill": "consumer w.1", "restart": "2s"}, {"delay": "20ms", "for": "5s"}])
+    consumer = {"queue": "q", "count": workers, "service": f"exponential({duration(rng.uniform(.05, .8) * workers / rate)})"}
+    scenario = {"seed": seed, "duration": "60s", "drain": {"for": "10min"}, "cluster": {"nodes": 1 if replication == "none" else 3}, "queues": {"q": queue},
+                "producers": {"p": {"queue": "q", "rate": f"{rate:.2f}/s"}}, "consumers": {"w": consumer | ({"commit": "manual"} if profile == "kafka" else {})},
+                "faults": [fault | {"at": "10s"}] if fault else [], "expect": {"lost": 0, "completion.p50": "1min"}}
+    if profile == "rabbitmq-3.13":
+        scenario["cluster"]["partition-handling"] = "pause-minority"
+    if profile in ("nats", "rabbitmq-3.13") and fault and "power-off" in fault:  # neither waits for an fsync by default
+        queue["fsync"] = "group"
+    return scenario | ({"profile": profile} if profile else {})

@@ -155,9 +155,6 @@ TWO_STAGES = {"first": {"queue": "q", "publish-to": "next"}, "second": {"queue":
                  id="closed-loop-percentile"),
     pytest.param(system({"jobs.time_to_success.p99": "1s"}, None, CLOSED_LOOP, network={"latency": "5ms"}, faults=NODE_DOWN), "closed loop",
                  [FAIL], id="closed-loop-time-to-success"),
-    pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND, duration="10s", queues={"q": {}, "next": {}}, consumers=TWO_STAGES),
-                 "too few jobs", [FAIL], id="estimated-overload"),
-    pytest.param(system({"jobs.overload": 0}, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), "too little time", [PASS], id="early-fault"),
     pytest.param(system({"jobs.overload": 0}, None, TEN_A_SECOND | {"messages": 50}), "steady load", [PASS], id="no-steady-load"),
 ])
 def test_an_unsure_verdict_prints_the_options_that_settle_it(crashq, scenario, why, settled):

@@ -59,7 +59,7 @@ def test_a_loss_and_its_cause_come_before_an_overload(crashq, expect, status):
     pytest.param(system(500, worker={"service": "exponential(20s)"}, producers={"web": {"queue": "jobs", "rate": "15/s"}}),
                  PASS, id="long-jobs-fill-the-workers"),
     pytest.param(system(24, faults=[{"at": "10s", "slow-cpu": "consumer worker", "factor": 2, "for": "18s"}]), PASS, id="only-in-a-fault"),
-    pytest.param(system(24, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), UNSURE, id="no-time-without-faults"),
+    pytest.param(system(24, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), PASS, id="no-time-without-faults"),
     pytest.param(system(14, faults=[{"at": "1s", "pause": "n1", "for": "1s"}]), FAIL, id="known-from-the-scenario"),
     pytest.param(system(14, faults=[{"at": "1s", "pause": "n1", "for": "1s"}], duration="90s"), FAIL, id="long-after-a-fault"),
     pytest.param(system(14, queues={"jobs": {"max-length": 20}}), FAIL, id="shed-load"),
