@@ -5,7 +5,7 @@
 
 enum { SHOWN_OF_A_KIND = 3, VALUE_CHARACTERS_MAX = 60 };
 
-/* In the order of the report. */
+/* In the order of the report. Those that decide the verdict come first. */
 static const struct finding_kind {
     const char *name;
     const char *opening;
@@ -13,12 +13,18 @@ static const struct finding_kind {
     bool of_row;      /* its subject is a fault set */
 } kinds[] = {
     {"guarantee", "Guarantee gone", "lost guarantee", false},
+    {"setting", "Less safe", "weaker setting", false},
     {"expectation", "Weaker expectation", "weaker expectation", false},
     {"test", "Weaker test", "weaker test", false},
     {"loss", "New loss", "new loss", true},
+    {"drop", "First dropped job", "new drop", true},
     {"failed", "Now fails", "newly failed cell", true},
     {"worse", "Worse", "worse cell", true},
     {"unsure", "No longer tested", "untested cell", true},
+    {"files", "Not compared", "baseline without its files", false},
+    {"slightly-worse", "Slightly worse", NULL, true},
+    {"order", "Order ends, which no expectation tests", NULL, false},
+    {"luck", "Both versions can lose messages", NULL, true},
     {"known", "Still fails", NULL, true},
     {"undecided", "Still undecided", NULL, true},
     {"shared", "Fails", NULL, true},
@@ -100,6 +106,40 @@ static char *changes_say(struct report *report, struct json_object *gate, bool a
     return g_string_free(keys, FALSE);
 }
 
+static void undoing_append(GString *text, struct json_object *change)
+{
+    g_autofree char *from = short_value(change, "from");
+    g_string_append(text, text->len > 0 ? ", and " : "");
+    if (field_text_or_null(change, "from") == NULL)
+        g_string_append_printf(text, "remove %s", field_text(change, "key"));
+    else
+        g_string_append_printf(text, "set %s back to %s", field_text(change, "key"), from);
+}
+
+/* `changed` has the keys of all changes, for a gate that has not looked for the guilty ones. */
+static void guilty_say(struct report *report, struct json_object *gate, const char *changed)
+{
+    g_autoptr(GPtrArray) guilty = g_ptr_array_new();
+    g_autoptr(GString) undoing = g_string_new(NULL), option = g_string_new(NULL);
+    g_autoptr(GString) keys = g_string_new(field_text(gate, "accept"));
+    struct json_object *change;
+    for (guint i = 0; (change = field_item(gate, "changes", i)) != NULL; i++) {
+        if (!field_is(change, "guilty", "true"))
+            continue;
+        g_ptr_array_add(guilty, (char *)field_text(change, "key"));
+        g_string_append_printf(keys, "%s%s", keys->len > 0 ? "," : "", field_text(change, "key"));
+        undoing_append(undoing, change);
+    }
+    command_add(option, "--accept", guilty->len > 0 ? keys->str : changed);
+    g_autofree char *names = names_words(guilty, G_MAXUINT);
+    const char *them = guilty->len > 1 ? "them" : "it";
+    if (guilty->len == 0)
+        report_add(report, BLOCK_ANSWER, "If a change is intended, name its key, as in%s.", option->str);
+    else
+        report_add(report, BLOCK_ANSWER, "The cause is the change of %s. To undo %s, %s. To accept %s, add%s.", names,
+                   them, undoing->str, them, option->str);
+}
+
 /* One test case for all findings of this kind, or else for those about this fault set. */
 static void case_add(struct report *report, struct json_object *gate, const char *name, const char *kind_name,
                      const char *set)
@@ -146,6 +186,9 @@ void baseline_summary_add(const struct subject *subject, const struct fault_matr
     guint undecided = 0;
     for (const struct finding_kind *kind = kinds; kind < kinds + G_N_ELEMENTS(kinds); kind++) {
         g_autoptr(GPtrArray) findings = findings_of(gate, kind);
+        bool ends_reasons = kind->noun == NULL && kind[-1].noun != NULL;
+        if (ends_reasons && result_outcome(subject->result) != OUTCOME_HELD && *changed != '\0')
+            guilty_say(report, gate, changed);
         findings_say(report, kind, findings);
         undecided += g_str_equal(kind->name, "undecided") ? findings->len : 0;
         if (g_str_equal(kind->name, "shared") && findings->len > 0)
@@ -159,15 +202,11 @@ void baseline_summary_add(const struct subject *subject, const struct fault_matr
         g_ptr_array_add(reasons, g_strdup_printf("%u %s%s", findings->len, kind->noun, ending));
     }
     verdict_add(subject, reasons, undecided);
-    if (result_outcome(subject->result) != OUTCOME_HELD && *changed != '\0') {
-        g_autoptr(GString) option = g_string_new(NULL);
-        command_add(option, "--accept", changed);
-        report_add(report, BLOCK_ANSWER, "If a change is intended, name its key, as in%s.", option->str);
-    }
     if (matrix->sets == 1)
         report_add(report, BLOCK_ANSWER,
                    "Neither version has a fault. To compare them under failures, add --faults standard.");
     case_add(report, gate, "guarantees", "guarantee", NULL);
+    case_add(report, gate, "safety settings", "setting", NULL);
     case_add(report, gate, "expectations", "expectation", NULL);
     case_add(report, gate, "fault sets", "test", NULL);
     for (guint set = 0; set < matrix->sets; set++)
@@ -187,15 +226,16 @@ guint baseline_worst_row(const struct fault_matrix *matrix)
     return matrix->sets;
 }
 
+/* The stored scenario has both versions as variants, and would repeat the table without its verdict. */
 void baseline_repeat_complete(const struct subject *subject)
 {
     struct json_object *gate = field(subject->result, "baseline");
-    if (gate == NULL || subject->wishes.repeat == NULL)
-        return;
     struct page_block *repeat = report_find(subject->report, "repeat");
-    GString *line = g_string_new(repeat->text);
+    if (field(gate, "command") == NULL || repeat == NULL)
+        return;
+    GString *line = g_string_new(field_text(gate, "command"));
     command_add(line, "--baseline", field_text(gate, "file"));
-    if (field(gate, "accept") != NULL)
+    if (*field_text(gate, "accept") != '\0')
         command_add(line, "--accept", field_text(gate, "accept"));
     g_free(repeat->text);
     repeat->text = g_string_free(line, FALSE);

@@ -1,72 +1,48 @@
-/* Compares the two columns of a gate's table, row by row. The table has already tested which differences are clear
- * (matrix_json.c). A problem that the baseline has too is no regression, so a file always passes against itself. */
+/* Compares the two columns of a gate's table, row by row: their verdicts, and their impacts (baseline_impacts.c). A
+ * problem that the baseline has too is no regression, so a file always passes against itself. */
 #include <math.h>
 
 #include "analysis/report/report.h"
 #include "analysis/result/comparison/matrix.h"
+#include "analysis/text/measure_traits.h"
 #include "commands/lab/run/baseline.h"
 
 #define COST_RATIO_LEAST 1.1
 
-/* The measures that can fail a cell. Reordering is left out because baseline_guarantees.c covers it, and costs because
- * they are the accepted price of a design. */
-static const enum matrix_measure impacts[] = {
-    MATRIX_LOST,         MATRIX_FAILED, MATRIX_DROPPED,       MATRIX_UNFINISHED, MATRIX_DUPLICATED,
-    MATRIX_AVAILABILITY, MATRIX_STOP,   MATRIX_DELIVERY_STOP, MATRIX_SLOWEST,    MATRIX_FORGOTTEN};
-
-static char *change_words(const struct fault_matrix *matrix, guint set, enum matrix_measure id)
+/* False: a version could not run, or the failure missed it. */
+static bool row_cells(const struct sweep *sweep, const struct fault_matrix *matrix, guint set,
+                      const struct experiment *ret_cells[VERSIONS])
 {
-    g_autofree char *from = matrix_value_words(matrix, set, BASELINE, id);
-    g_autofree char *to = matrix_value_words(matrix, set, CURRENT, id);
-    const char *name = id == MATRIX_STOP            ? "publishing stop"
-                       : id == MATRIX_DELIVERY_STOP ? "delivery stop"
-                                                    : matrix_rows[id].words;
-    return g_strdup_printf("%s %s -> %s", name, from, to);
-}
-
-static bool is_worse(const struct fault_matrix *matrix, guint set, enum version_id version, enum matrix_measure id)
-{
-    return field_count(matrix_value(matrix, set, version, id), "worse_than") > 0;
-}
-
-/* The factor by which the number of workers has grown; at least 1. */
-static double workers_growth(const struct gate *gate)
-{
-    double workers[VERSIONS];
     for (enum version_id version = 0; version < VERSIONS; version++) {
-        struct scenario *scenario = gate_scenario(gate, version, tree_collection(TREE_LIST, (struct place){0}));
-        workers[version] = scenario != NULL ? workers_count(scenario) : 0;
-        g_clear_pointer(&scenario, scenario_free);
+        if (matrix_untested(matrix, set, version) != NULL)
+            return false;
+        ret_cells[version] = sweep->experiments->pdata[(guint)field_number(matrix_cell(matrix, set, version), "point")];
     }
-    return workers[BASELINE] > 0 ? fmax(workers[CURRENT] / workers[BASELINE], 1) : 1;
+    return true;
 }
 
-/* A failure repeats the jobs that the workers hold, so duplicates may grow in proportion to the number of workers. */
-static bool growth_explains_duplicates(const struct fault_matrix *matrix, guint set, double growth)
+/* If the baseline's settings allow a loss too, then chance decides which version shows a rare one. */
+static bool losses_are_luck(const struct fault_matrix *matrix, guint set)
 {
-    double allowed = growth * matrix_estimate(matrix, set, BASELINE, MATRIX_DUPLICATED).centre;
-    double now = matrix_estimate(matrix, set, CURRENT, MATRIX_DUPLICATED).centre;
-    return growth > 1 && (now <= MATRIX_MATERIAL * allowed || now < allowed + matrix_rows[MATRIX_DUPLICATED].minor);
+    double runs_with_loss = field_number(matrix_value(matrix, set, CURRENT, MATRIX_LOST), "hits");
+    return field(matrix_cell(matrix, set, BASELINE), "risk") != NULL &&
+           matrix_untested(matrix, set, BASELINE) == NULL && 2 * runs_with_loss < matrix_runs(matrix, set, CURRENT);
 }
 
-/* The impacts in which this version is clearly worse than the other. NULL: there are none. */
-static char *impacts_words(const struct fault_matrix *matrix, guint set, enum version_id version, double growth)
+static bool is_about_losses(struct json_object *expectation)
 {
-    g_autoptr(GPtrArray) changes = g_ptr_array_new_with_free_func(g_free);
-    for (size_t i = 0; i < G_N_ELEMENTS(impacts); i++) {
-        if (impacts[i] == MATRIX_DUPLICATED && growth_explains_duplicates(matrix, set, growth))
-            continue;
-        bool is_stop = impacts[i] == MATRIX_STOP || impacts[i] == MATRIX_DELIVERY_STOP;
-        bool repeats_availability = is_stop && is_worse(matrix, set, version, MATRIX_AVAILABILITY);
-        if (is_worse(matrix, set, version, impacts[i]) && !(repeats_availability && impacts[i] != MATRIX_STOP))
-            g_ptr_array_add(changes, change_words(matrix, set, impacts[i]));
-    }
-    return changes->len > 0 ? names_words(changes, G_N_ELEMENTS(impacts)) : NULL;
+    return measure_is(field_text(expectation, "measure"), "messages.lost|lost_total|forgotten");
 }
 
-static double runs_with_loss(const struct fault_matrix *matrix, guint set, enum version_id version)
+/* Whether the current cell passes all other expectations. */
+static bool differs_by_luck(const struct fault_matrix *matrix, guint set)
 {
-    return field_number(matrix_value(matrix, set, version, MATRIX_LOST), "hits");
+    struct json_object *cell = matrix_cell(matrix, set, CURRENT), *expectation;
+    bool loses = false, other = false;
+    for (guint i = 0; (expectation = field_item(cell, "expectations", i)) != NULL; i++)
+        if (!field_is(expectation, "held", "true"))
+            *(is_about_losses(expectation) ? &loses : &other) = true;
+    return loses && !other && losses_are_luck(matrix, set);
 }
 
 static bool baseline_fails(const struct fault_matrix *matrix, guint set, const char *expectation)
@@ -82,10 +58,11 @@ static bool fails_anew(const struct fault_matrix *matrix, guint set)
 {
     if (matrix_outcome(matrix, set, CURRENT) != OUTCOME_FAILED)
         return false;
-    bool anew = matrix_outcome(matrix, set, BASELINE) != OUTCOME_FAILED;
+    bool anew = matrix_outcome(matrix, set, BASELINE) != OUTCOME_FAILED && !differs_by_luck(matrix, set);
     struct json_object *failure;
     for (guint i = 0; (failure = matrix_failure(matrix, set, CURRENT, i)) != NULL; i++)
-        anew |= !baseline_fails(matrix, set, field_text(failure, "text"));
+        anew |= !baseline_fails(matrix, set, field_text(failure, "text")) &&
+                !(is_about_losses(failure) && losses_are_luck(matrix, set));
     return anew;
 }
 
@@ -105,6 +82,9 @@ static void verdicts_compare(struct gate *gate, const struct fault_matrix *matri
     g_autofree char *before = undecided_reason(matrix, set, BASELINE), *now = undecided_reason(matrix, set, CURRENT);
     if (fails_anew(matrix, set))
         finding_add(gate, "failed", OUTCOME_FAILED, name, verdict_reason(matrix_point(matrix, set, CURRENT)));
+    else if (matrix_outcome(matrix, set, CURRENT) != matrix_outcome(matrix, set, BASELINE) &&
+             differs_by_luck(matrix, set))
+        finding_add(gate, "luck", OUTCOME_HELD, name, verdict_reason(matrix_point(matrix, set, CURRENT)));
     else if (matrix_outcome(matrix, set, CURRENT) == OUTCOME_FAILED)
         finding_add(gate, gate->alteration != NULL ? "shared" : "known", OUTCOME_HELD, name,
                     verdict_reason(matrix_point(matrix, set, CURRENT)));
@@ -114,22 +94,53 @@ static void verdicts_compare(struct gate *gate, const struct fault_matrix *matri
         finding_add(gate, "undecided", OUTCOME_HELD, name, g_steal_pointer(&now));
 }
 
-static void row_compare(struct gate *gate, const struct fault_matrix *matrix, guint set, double growth)
+static void impacts_compare(struct gate *gate, const struct experiment *const *cells, const char *name)
+{
+    struct row_changes worse = row_changes_find(cells, CURRENT), better = row_changes_find(cells, BASELINE);
+    if (worse.clear != NULL)
+        finding_add(gate, "worse", OUTCOME_FAILED, name, g_steal_pointer(&worse.clear));
+    else if (worse.small != NULL)
+        finding_add(gate, "slightly-worse", OUTCOME_HELD, name, g_steal_pointer(&worse.small));
+    char **gain = better.clear != NULL ? &better.clear : &better.small;
+    if (*gain != NULL && !worse.drops_work)
+        finding_add(gate, "better", OUTCOME_HELD, name, g_steal_pointer(gain));
+    g_free(worse.small);
+    g_free(better.small);
+    g_free(better.clear);
+}
+
+static void row_compare(struct gate *gate, const struct sweep *sweep, const struct fault_matrix *matrix, guint set)
 {
     const char *name = field_text(matrix_set(matrix, set), "name");
-    char *worse = impacts_words(matrix, set, CURRENT, growth), *better = impacts_words(matrix, set, BASELINE, 1);
-    if (runs_with_loss(matrix, set, CURRENT) > 0 && runs_with_loss(matrix, set, BASELINE) == 0)
+    const struct experiment *cells[VERSIONS];
+    bool is_tested = row_cells(sweep, matrix, set, cells);
+    guint losses = is_tested ? runs_with_harm(cells, CURRENT, "messages.lost_total") : 0;
+    if (losses > 0 && runs_with_harm(cells, BASELINE, "messages.lost_total") == 0 && !losses_are_luck(matrix, set))
         finding_add(gate, "loss", OUTCOME_FAILED, name,
-                    g_strdup_printf("messages were lost in %.0f of %s runs, and none before",
-                                    runs_with_loss(matrix, set, CURRENT), field_text(matrix->result, "runs")));
+                    g_strdup_printf("messages were lost in %u of %u runs, and none before", losses,
+                                    cells[CURRENT]->results->len));
     verdicts_compare(gate, matrix, set, name);
-    if (worse != NULL)
-        finding_add(gate, "worse", OUTCOME_FAILED, name, worse);
-    bool drops_work = is_worse(matrix, set, CURRENT, MATRIX_LOST) || is_worse(matrix, set, CURRENT, MATRIX_FAILED) ||
-                      is_worse(matrix, set, CURRENT, MATRIX_DROPPED);
-    if (better != NULL && !drops_work) /* the remaining jobs are faster only because there are fewer */
-        finding_add(gate, "better", OUTCOME_HELD, name, g_steal_pointer(&better));
-    g_free(better);
+    if (is_tested)
+        impacts_compare(gate, cells, name);
+}
+
+/* A job fails by chance, whatever the row is, so all rows count together. */
+static void first_drop_find(struct gate *gate, const struct sweep *sweep, const struct fault_matrix *matrix)
+{
+    guint runs[VERSIONS] = {0}, first = 0;
+    for (guint set = matrix->sets; set-- > 0;) {
+        const struct experiment *cells[VERSIONS];
+        if (!row_cells(sweep, matrix, set, cells))
+            continue;
+        guint own = runs_with_harm(cells, CURRENT, "messages.dropped");
+        runs[BASELINE] += runs_with_harm(cells, BASELINE, "messages.dropped");
+        runs[CURRENT] += own;
+        first = own > 0 ? set : first;
+    }
+    if (runs[CURRENT] > 0 && runs[BASELINE] == 0)
+        finding_add(gate, "drop", OUTCOME_FAILED, field_text(matrix_set(matrix, first), "name"),
+                    g_strdup_printf("workers gave up jobs in %u run%s of the table, and in none before", runs[CURRENT],
+                                    plural_ending(runs[CURRENT])));
 }
 
 static void latency_compare(struct gate *gate, const struct fault_matrix *matrix, enum matrix_measure id)
@@ -138,19 +149,24 @@ static void latency_compare(struct gate *gate, const struct fault_matrix *matrix
     struct interval now = matrix_estimate(matrix, matrix->calm, CURRENT, id);
     bool slower = now.low > before.high && now.centre > COST_RATIO_LEAST * before.centre;
     bool faster = before.low > now.high && before.centre > COST_RATIO_LEAST * now.centre;
+    g_autofree char *from = matrix_value_words(matrix, matrix->calm, BASELINE, id);
+    g_autofree char *to = matrix_value_words(matrix, matrix->calm, CURRENT, id);
     if (slower || faster)
         finding_add(gate, slower ? "slower" : "faster", OUTCOME_HELD,
-                    field_text(matrix_set(matrix, matrix->calm), "name"), change_words(matrix, matrix->calm, id));
+                    field_text(matrix_set(matrix, matrix->calm), "name"),
+                    g_strdup_printf("%s %s -> %s", matrix_rows[id].words, from, to));
 }
 
-void cells_compare(struct gate *gate, struct json_object *result)
+void cells_compare(struct gate *gate, const struct sweep *sweep)
 {
+    g_autofree char *table = sweep_json(sweep, EXIT_HELD), *problem = NULL;
+    g_autoptr(json_object) result = stored_json_parse(table, &problem);
     const struct fault_matrix matrix = fault_matrix_read(result);
     if (gate->alteration == NULL && field(result, "generated.time_unit_alone." VARIANT_BASELINE) != NULL)
         gate->alteration = "longer failures than it would meet alone";
-    double growth = workers_growth(gate);
     for (guint set = 0; set < matrix.sets; set++)
-        row_compare(gate, &matrix, set, growth);
+        row_compare(gate, sweep, &matrix, set);
+    first_drop_find(gate, sweep, &matrix);
     latency_compare(gate, &matrix, MATRIX_CONFIRM);
     latency_compare(gate, &matrix, MATRIX_END_TO_END);
 }

@@ -2,6 +2,7 @@
  * accepts must not count, so they are applied to the baseline too. All other changes are still tested. */
 #include <string.h>
 
+#include "analysis/result/result.h"
 #include "commands/lab/run/baseline.h"
 #include "commands/lab/run/setting_differences.h"
 #include "sim/scenario/spellings/spellings.h"
@@ -65,7 +66,8 @@ static void renames_follow(struct gate *gate, const char *section)
             continue;
         references_replace(gate->trees[BASELINE], name, to);
         tree_rename(old, from, to);
-        struct setting_change change = {g_strconcat("name in ", section, NULL), g_strdup(from), g_strdup(to), true};
+        struct setting_change change = {g_strconcat("name in ", section, NULL), g_strdup(from), g_strdup(to),
+                                        .accepted = true};
         g_array_append_val(gate->changes, change);
     }
 }
@@ -100,20 +102,75 @@ static bool key_covers(const char *key, const char *path)
     return covers;
 }
 
+static void difference_apply(const struct difference *difference)
+{
+    const struct tree_node *value = tree_get(difference->better.written, difference->key);
+    if (value != NULL)
+        tree_put(difference->worse.written, difference->key, tree_copy(value));
+    else
+        tree_remove(difference->worse.written, difference->key);
+}
+
+/* NULL: the value names no file that can be read. */
+static GBytes *named_file_read(const struct gate *gate, struct config side, const char *key)
+{
+    const struct tree_node *value = tree_get(side.written, key);
+    g_autofree char *name = value != NULL && value->kind == TREE_TEXT ? recording_named(key, value->text) : NULL;
+    g_autofree char *directory = g_path_get_dirname(gate->file);
+    g_autofree char *path = name != NULL && !g_path_is_absolute(name) ? g_build_filename(directory, name, NULL) : NULL;
+    g_autoptr(GMappedFile) file = name != NULL ? g_mapped_file_new(path != NULL ? path : name, FALSE, NULL) : NULL;
+    return file != NULL ? g_mapped_file_get_bytes(file) : NULL;
+}
+
+/* Each version has its own copy of a file, so their contents decide. */
+static bool names_equal_files(const struct gate *gate, const struct difference *difference)
+{
+    g_autoptr(GBytes) old = named_file_read(gate, difference->worse, difference->key);
+    g_autoptr(GBytes) now = named_file_read(gate, difference->better, difference->key);
+    return old != NULL && now != NULL && g_bytes_equal(old, now);
+}
+
+/* Whether the user has written `passive-sync` or `passive-async`, which give `confirm-after` their own place. */
+static bool confirm_is_implied(struct config side)
+{
+    const struct tree_node *confirm = tree_get(side.written, "confirm-after"),
+                           *design = tree_get(side.written, "replication");
+    return confirm != NULL && design != NULL && confirm->at.line == design->at.line &&
+           confirm->at.column == design->at.column;
+}
+
+/* Lists a switch between these two designs under the key that the user has edited. */
+static void design_change_name(struct setting_change *change, const struct difference *difference)
+{
+    g_autofree char *old = config_text(difference->worse, "replication"),
+                    *now = config_text(difference->better, "replication");
+    if (!g_str_equal(difference->key, "confirm-after") || !confirm_is_implied(difference->better) ||
+        g_strcmp0(old, now) != 0 || g_strcmp0(change->from, "one") == 0)
+        return;
+    bool is_async = g_strcmp0(change->to, "primary") == 0;
+    change_clear(change);
+    change->key =
+        g_strdup_printf("%.*sreplication", (int)(strlen(difference->path) - strlen(difference->key)), difference->path);
+    change->from = g_strdup(is_async ? "passive-sync" : "passive-async");
+    change->to = g_strdup(is_async ? "passive-async" : "passive-sync");
+}
+
 static void change_add(struct gate *gate, const struct difference *difference, char **accepted)
 {
+    if (names_equal_files(gate, difference)) {
+        difference_apply(difference);
+        return;
+    }
     struct setting_change change = {g_strdup(difference->path), config_text(difference->worse, difference->key),
-                                    config_text(difference->better, difference->key), false};
+                                    .to = config_text(difference->better, difference->key)};
+    design_change_name(&change, difference);
     for (char **key = accepted; *key != NULL; key++)
-        change.accepted |= key_covers(*key, change.key);
+        change.accepted |= key_covers(*key, difference->path);
     g_array_append_val(gate->changes, change);
-    if (change.accepted)
+    if (change.accepted) {
         gate->alteration = "the accepted changes";
-    const struct tree_node *value = tree_get(difference->better.written, difference->key);
-    if (change.accepted && value != NULL)
-        tree_put(difference->worse.written, difference->key, tree_copy(value));
-    else if (change.accepted)
-        tree_remove(difference->worse.written, difference->key);
+        difference_apply(difference);
+    }
 }
 
 /* Whether --faults added this row to a stored baseline. The current file lacks such a row, but the user did not remove
@@ -131,8 +188,10 @@ static void unchanged_keys_say(const struct gate *gate, char **accepted)
 {
     for (char **key = accepted; *key != NULL; key++) {
         bool changed = **key == '\0';
-        for (guint i = 0; i < gate->changes->len; i++)
-            changed |= key_covers(*key, g_array_index(gate->changes, struct setting_change, i).key);
+        for (guint i = 0; i < gate->changes->len; i++) {
+            const struct setting_change *change = &g_array_index(gate->changes, struct setting_change, i);
+            changed |= key_covers(*key, change->key) || (change->accepted && key_covers(change->key, *key));
+        }
         if (!changed)
             cli_say(stderr, "crashq: note: --accept %s has no effect, because the output lists no such change\n", *key);
     }
@@ -158,4 +217,30 @@ void changes_find(struct gate *gate)
     unchanged_keys_say(gate, accepted);
     g_clear_pointer(&baseline.filled, tree_free);
     g_clear_pointer(&current.filled, tree_free);
+}
+
+bool change_is_own(const struct gate *gate, const struct setting_change *change)
+{
+    bool is_own = !change->accepted;
+    for (guint i = 0; i < gate->changes->len; i++) {
+        const struct setting_change *other = &g_array_index(gate->changes, struct setting_change, i);
+        is_own &= other == change || !key_covers(other->key, change->key);
+    }
+    return is_own;
+}
+
+struct tree_node *baseline_with_changes(const struct gate *gate, const GPtrArray *applied)
+{
+    struct gate copy = {.file = gate->file,
+                        .trees = {tree_copy(gate->written[BASELINE]), tree_copy(gate->written[CURRENT])}};
+    struct config baseline = version_config(&copy, BASELINE), current = version_config(&copy, CURRENT);
+    g_autoptr(GArray) differences = differences_find(baseline, current, no_settings);
+    for (guint i = 0; i < differences->len; i++)
+        for (guint at = 0; at < applied->len; at++)
+            if (key_covers(applied->pdata[at], g_array_index(differences, struct difference, i).path))
+                difference_apply(&g_array_index(differences, struct difference, i));
+    g_clear_pointer(&baseline.filled, tree_free);
+    g_clear_pointer(&current.filled, tree_free);
+    tree_free(copy.trees[CURRENT]);
+    return copy.trees[BASELINE];
 }

@@ -3,6 +3,7 @@
  * are not in the table, or that its seeds survived by luck. */
 #include <math.h>
 
+#include "analysis/text/measure_traits.h"
 #include "commands/lab/run/baseline.h"
 #include "sim/scenario/consumer_type.h"
 #include "sim/scenario/yaml/stored_tree.h"
@@ -52,6 +53,15 @@ static enum outcome_kind probe_outcome(struct probe probe, const char *queue, en
     return OUTCOME_SKIPPED;
 }
 
+/* Any second worker ends the order, and most systems do not depend on it. */
+static bool expects_order(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; scenario != NULL && i < scenario->expectation_count; i++)
+        if (measure_has(scenario->expectations[i].path, TRAIT_ORDER))
+            return true;
+    return false;
+}
+
 static void guarantee_compare(struct gate *gate, struct probe (*probes)[VERSIONS], const char *queue, size_t guarantee)
 {
     enum property property = guarantees[guarantee].property;
@@ -63,7 +73,10 @@ static void guarantee_compare(struct gate *gate, struct probe (*probes)[VERSIONS
     if (gone->len == 0)
         return;
     g_autofree char *list = gone->pdata[0] != NULL ? names_words(gone, FAILURES) : NULL;
-    finding_add(gate, "guarantee", OUTCOME_FAILED, property_name(property),
+    bool is_remark = property == PROPERTY_FIFO && !expects_order(probes[0][BASELINE].scenario) &&
+                     !expects_order(probes[0][CURRENT].scenario);
+    finding_add(gate, is_remark ? "order" : "guarantee", is_remark ? OUTCOME_HELD : OUTCOME_FAILED,
+                property_name(property),
                 g_strdup_printf("queue %s no longer %s%s%s", queue, guarantees[guarantee].words,
                                 list != NULL ? " after " : ", even without a failure", list != NULL ? list : ""));
 }

@@ -22,6 +22,14 @@ static guint findings_count(const struct gate *gate)
     return gate->findings != NULL ? gate->findings->len : 0;
 }
 
+enum outcome_kind gate_outcome(const struct gate *gate)
+{
+    enum outcome_kind outcome = OUTCOME_HELD;
+    for (guint i = 0; i < findings_count(gate); i++)
+        outcome = outcome_worst(outcome, g_array_index(gate->findings, struct gate_finding, i).outcome);
+    return outcome;
+}
+
 static void changes_json(struct json *json, const struct gate *gate)
 {
     json_open(json, "changes", '[');
@@ -32,6 +40,7 @@ static void changes_json(struct json *json, const struct gate *gate)
         json_string(json, "from", change->from);
         json_string(json, "to", change->to);
         json_bool(json, "accepted", change->accepted);
+        json_bool(json, "guilty", change->guilty);
         json_close(json, '}');
     }
     json_close(json, ']');
@@ -55,12 +64,12 @@ static void findings_json(struct json *json, const struct gate *gate)
 char *gate_json(const struct sweep *sweep, int *status)
 {
     struct gate *gate = sweep->gate;
-    g_autofree char *table = sweep_json(sweep, *status), *problem = NULL;
-    g_autoptr(json_object) result = stored_json_parse(table, &problem);
-    cells_compare(gate, result);
-    enum outcome_kind outcome = *status == outcome_rows[OUTCOME_BUG].status ? OUTCOME_BUG : OUTCOME_HELD;
-    for (guint i = 0; i < findings_count(gate); i++)
-        outcome = outcome_worst(outcome, g_array_index(gate->findings, struct gate_finding, i).outcome);
+    cells_compare(gate, sweep);
+    enum outcome_kind outcome = gate_outcome(gate);
+    if (outcome == OUTCOME_FAILED && !cli_interrupted())
+        changes_blame(sweep);
+    if (*status == outcome_rows[OUTCOME_BUG].status)
+        outcome = OUTCOME_BUG;
     if (cli_interrupted()) /* the missing seeds could have shown a regression */
         outcome = outcome_worst(outcome, OUTCOME_UNTESTED);
     *status = outcome_rows[outcome].status;
@@ -68,6 +77,8 @@ char *gate_json(const struct sweep *sweep, int *status)
     json_open(&json, "baseline", '{');
     json_string(&json, "file", gate->baseline);
     json_string(&json, "accept", gate->accept);
+    g_autofree char *command = request_command_line(sweep->command, sweep->request, sweep->file, sweep->seed);
+    json_string(&json, "command", command);
     json_string(&json, "ran_with", gate->alteration);
     changes_json(&json, gate);
     findings_json(&json, gate);

@@ -5,6 +5,7 @@
 #include "sim/scenario/variants/file_variant.h"
 #include "sim/scenario/yaml/stored_tree.h"
 #include "sim/scenario/yaml/yaml_tree.h"
+#include "sim/scenario/zones.h"
 
 /* ---- one version ---- */
 
@@ -39,6 +40,19 @@ static bool version_is_comparable(const struct scenario *scenario, const char *p
     return obstacle == NULL;
 }
 
+/* Standard input has only the YAML, so its relative names find the current version's files. */
+static void piped_files_check(struct gate *gate, const struct scenario *scenario)
+{
+    struct tree_node *anchored = tree_copy(gate->trees[BASELINE]);
+    recordings_anchor(scenario, anchored);
+    g_autofree char *before = tree_inline(gate->trees[BASELINE]), *after = tree_inline(anchored);
+    if (!g_str_equal(before, after))
+        finding_add(gate, "files", OUTCOME_UNTESTED, "files",
+                    g_strdup("the baseline comes from standard input, so it has read the current version's data files. "
+                             "Check out the old version with its files, and give its path to --baseline"));
+    tree_free(anchored);
+}
+
 /* Returns the exit status. The current version comes first, because standard input has no directory of its own. */
 static int version_read(struct gate *gate, enum version_id version, const char *path, const struct input_options *input)
 {
@@ -65,6 +79,8 @@ static int version_read(struct gate *gate, enum version_id version, const char *
     g_autofree char *directory = g_path_get_dirname(base->file), *shared = g_path_get_dirname(gate->file);
     if (!g_str_equal(directory, shared))
         recordings_anchor(chosen, tree);
+    if (version == BASELINE && g_str_equal(path, "-"))
+        piped_files_check(gate, chosen);
     return EXIT_HELD;
 }
 
@@ -152,6 +168,34 @@ static bool runs_own_faults(const struct input_options *input)
            g_regex_match_simple("(^|,)\\s*" FAULT_SETS_STANDARD "\\s*(,|$)", input->faults, 0, 0);
 }
 
+static bool has_zone(const struct scenario *scenario, const char *name)
+{
+    for (uint32_t zone = 0; scenario != NULL && scenario->zones != NULL && zone < scenario->zones->count; zone++)
+        if (g_str_equal(scenario->zones->names[zone], name))
+            return true;
+    return false;
+}
+
+/* The standard failures hit only the zone of the first leader, but a change can make any zone the critical one. */
+static void zone_sets_add(struct tree_node *root, const struct gate *gate)
+{
+    struct scenario *current = gate_scenario(gate, CURRENT, tree_collection(TREE_LIST, root->at));
+    struct scenario *old = gate_scenario(gate, BASELINE, tree_collection(TREE_LIST, root->at));
+    for (uint32_t zone = 0; current != NULL && current->zones != NULL && zone < current->zones->count; zone++) {
+        const char *name = current->zones->names[zone];
+        bool is_standard = current->queue_count == 1 && current->zones->of_node[current->queues[0].first] == zone;
+        if (is_standard || zone_nodes(current, zone) == 0 || !has_zone(old, name))
+            continue;
+        g_autofree char *row = g_strdup_printf("zone-%s-dies", name);
+        g_autofree char *text = g_strdup_printf(
+            "description: when zone %s dies\nfaults: [{at: uniform(0.4T..0.6T), power-off: zone %s, restart: 1T}]",
+            name, name);
+        tree_put(tree_open(root, "fault-sets"), row, stored_tree_parse(text));
+    }
+    g_clear_pointer(&current, scenario_free);
+    g_clear_pointer(&old, scenario_free);
+}
+
 static struct tree_node *versions_join(const struct gate *gate, const struct input_options *input)
 {
     struct tree_node *trees[VERSIONS] = {tree_copy(gate->trees[BASELINE]), tree_copy(gate->trees[CURRENT])};
@@ -160,6 +204,8 @@ static struct tree_node *versions_join(const struct gate *gate, const struct inp
     sets_share(trees);
     conditions_share(trees);
     struct tree_node *root = tree_copy(trees[BASELINE]), *variants = tree_open(root, "variants");
+    if (input->faults != NULL && runs_own_faults(input))
+        zone_sets_add(root, gate);
     value_copy(root, trees[CURRENT], "name");
     value_copy(root, trees[CURRENT], "description");
     tree_put(tree_open(root, "generated"), VARIANT_BASELINE, tree_text(gate->baseline, root->at));
@@ -179,6 +225,25 @@ static char *rows_list(const struct tree_node *root, const struct input_options 
     return g_string_free(list, FALSE);
 }
 
+GPtrArray *gate_prepare(struct gate *gate, const struct input_options *input, const char *rows, int *ret_status)
+{
+    guarantees_compare(gate);
+    safety_compare(gate);
+    expectations_compare(gate);
+    fault_sets_compare(gate);
+    placement_share(gate);
+    struct tree_node *root = versions_join(gate, input);
+    g_autofree char *all_rows = rows_list(root, input), *text = tree_yaml(root);
+    g_autoptr(GPtrArray) problems = NULL;
+    struct scenario_selection selection = gate->selection;
+    selection.faults = rows != NULL ? rows : all_rows;
+    GPtrArray *scenarios = ret_status != NULL
+                               ? joined_files_load(gate->file, root, NULL, selection, ret_status)
+                               : scenario_load_selected_text(gate->file, text, NULL, selection, &problems);
+    tree_free(root);
+    return scenarios;
+}
+
 GPtrArray *gate_load(struct gate *gate, const struct input_options *input, struct scenario_selection selection,
                      int *ret_status)
 {
@@ -188,26 +253,22 @@ GPtrArray *gate_load(struct gate *gate, const struct input_options *input, struc
     if (*ret_status != EXIT_HELD)
         return NULL;
     changes_find(gate);
-    guarantees_compare(gate);
-    expectations_compare(gate);
-    fault_sets_compare(gate);
-    placement_share(gate);
-    struct tree_node *root = versions_join(gate, input);
-    g_autofree char *rows = rows_list(root, input);
-    selection.only = NULL;
-    selection.faults = rows;
-    GPtrArray *scenarios = joined_files_load(gate->file, root, NULL, selection, ret_status);
+    for (enum version_id version = 0; version < VERSIONS; version++)
+        gate->written[version] = tree_copy(gate->trees[version]);
+    gate->selection = selection;
+    GPtrArray *scenarios = gate_prepare(gate, input, NULL, ret_status);
     if (scenarios == NULL && gate->accept != NULL)
         cli_say(stderr, "crashq: if the keys of --accept depend on others, accept these too, or their whole section\n");
-    tree_free(root);
     return scenarios;
 }
 
 void gate_clear(struct gate *gate)
 {
     g_free(gate->file);
-    for (enum version_id version = 0; version < VERSIONS; version++)
+    for (enum version_id version = 0; version < VERSIONS; version++) {
         g_clear_pointer(&gate->trees[version], tree_free);
+        g_clear_pointer(&gate->written[version], tree_free);
+    }
     g_clear_pointer(&gate->changes, g_array_unref);
     g_clear_pointer(&gate->findings, g_array_unref);
 }

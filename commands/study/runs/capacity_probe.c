@@ -6,12 +6,11 @@
 #include "analysis/measures/thresholds.h"
 #include "analysis/measures/workers/overload.h"
 #include "analysis/text/measure_traits.h"
-#include "sim/scenario/load.h"
 #include "sim/scenario/variants/fault_sets.h"
-#include "sim/scenario/yaml/yaml_tree.h"
 
 /* Of the longest probe. That is about 50,000 jobs, among which an excess of 5 % stands out clearly. */
 #define PROBE_EVENTS_MAX 2'000'000
+#define PROBE_S_MAX 3e7 /* a year, for a system with hardly any events */
 
 static char *queue_path(const struct scenario *scenario, uint32_t queue, const char *name)
 {
@@ -44,7 +43,7 @@ static bool needs_answer(const struct experiment *experiment)
     const struct scenario *scenario = experiment->scenario;
     const char *row = point_fault_set(scenario);
     if (!overload_is_observable(scenario) || experiment->results->len == 0 ||
-        (row != NULL && !g_str_equal(row, FAULT_SET_NONE) && tree_get(scenario->tree, "generated") != NULL))
+        (row != NULL && !g_str_equal(row, FAULT_SET_NONE)))
         return false;
     const struct measures *run = ((const struct run_result *)experiment->results->pdata[0])->measures;
     for (uint32_t i = 0; i < scenario->expectation_count; i++)
@@ -54,45 +53,40 @@ static bool needs_answer(const struct experiment *experiment)
     return false;
 }
 
-/* A delay for the whole run describes the network, so it stays. */
-static char *calm_faults_setting(const struct scenario *scenario)
+/* A shallow copy of this length without faults. A delay for the whole run describes the network, so it stays. The
+ * caller frees `faults`. */
+static struct scenario calm_copy(const struct scenario *scenario, int64_t duration_ns)
 {
-    g_autoptr(GString) list = g_string_new(NULL);
+    struct scenario calm = *scenario;
+    calm.faults = g_new(struct scenario_fault, scenario->fault_count);
+    calm.fault_count = calm.expectation_count = 0;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         if (!fault_is_distance(scenario, &scenario->faults[i]))
             continue;
-        struct tree_node *fault =
-            tree_copy(tree_get(scenario->tree, "faults")->items->pdata[scenario->faults[i].entry]);
-        tree_remove(fault, "for");
-        g_autofree char *text = tree_inline(fault);
-        g_string_append_printf(list, "%s%s", list->len > 0 ? ", " : "", text);
-        tree_free(fault);
+        calm.faults[calm.fault_count] = scenario->faults[i];
+        calm.faults[calm.fault_count++].ends = false;
     }
-    return g_strconcat("faults=[", list->str, "]", NULL);
+    calm.window_ns = (int64_t)ceil((double)scenario->window_ns * (double)duration_ns / (double)scenario->duration_ns);
+    calm.duration_ns = duration_ns;
+    calm.ends_when_recovered = false;
+    return calm;
 }
 
-/* Replaces *last by the measures of a run of this length, unless it was too large. Returns whether to go on. */
+/* Replaces *last by a run of this length, unless that was too large. Returns whether to go on. */
 static bool probe_run(const struct scenario *scenario, double duration_s, struct run_result **last)
 {
-    g_autofree char *faults = calm_faults_setting(scenario);
-    g_autofree char *duration = g_strdup_printf("duration=%.0fms", ceil(1000 * duration_s));
-    g_autoptr(GPtrArray) problems = NULL;
-    struct scenario *calm =
-        scenario_load_changed_all(scenario, (const char *const[]){faults, duration, "expect={}", NULL}, &problems);
-    if (calm == NULL)
-        return false;
-    struct world_shape *shape = shape_new(calm, SHAPE_RUN);
+    struct scenario calm = calm_copy(scenario, (int64_t)(duration_s * NS_PER_S));
+    struct world_shape *shape = shape_new(&calm, SHAPE_RUN);
     struct run_result *run = run_for_measures(shape, scenario->seed, TRUE, 2 * PROBE_EVENTS_MAX);
-    bool goes_on = run != NULL && run->failure == NULL && is_undecided(calm, run->measures) &&
-                   2 * run->totals.events <= PROBE_EVENTS_MAX &&
-                   !(measures_get(run->measures, "jobs.overload").value > 0);
+    bool is_open = run != NULL && is_undecided(&calm, run->measures) && !(result_value(run, "jobs.overload") > 0);
     if (run != NULL) {
         run_result_free(*last);
         *last = run;
     }
     shape_free(shape);
-    scenario_free(calm);
-    return goes_on;
+    g_free(calm.faults);
+    return is_open && run->failure == NULL && 2 * run->totals.events <= PROBE_EVENTS_MAX &&
+           2 * duration_s < PROBE_S_MAX;
 }
 
 /* NULL: the scenario's own runs are as long as a probe may be. */

@@ -10,7 +10,6 @@
 #include "models/base/units.h"
 #include "sim/scenario/consumer_type.h"
 #include "sim/scenario/pipeline.h"
-#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/scenario/zones.h"
 
 enum {
@@ -254,7 +253,7 @@ static char *advice_new(const struct experiment *experiment, const guint64 *met,
     guint64 runs = experiment->results->len;
     g_autoptr(GString) stalls = g_string_new(NULL);
     uint32_t entry = fault_entries(scenario);
-    bool can_stall = scenario->varied_count == 0 && tree_get(scenario->tree, "generated") == NULL;
+    bool can_stall = scenario->varied_count == 0 && !scenario->has_fault_set;
     for (uint32_t queue = 0; queue < scenario->queue_count && can_stall; queue++)
         if (met[queue] < EVIDENCE_RUNS && queue_is_exposed(shape, queue) && needs_backlog(shape, queue) &&
             !scenario->queues[queue].is_log)

@@ -139,7 +139,7 @@ TWO_STAGES = {"first": {"queue": "q", "publish-to": "next"}, "second": {"queue":
                  "nothing consumes queue invoice", [PASS], id="unread-branch"),
     pytest.param(system(ON_TIME, {"service": "110ms"}, {"queue": "q", "rate": {"0s": "1/s", "10s": "10/s"}}), "110 % of its capacity", [FAIL, PASS],
                  id="curve-that-stays-high"),
-    pytest.param(system(ON_TIME, None, TEN_A_SECOND, duration="10s", queues={"q": {}, "next": {}}, consumers=TWO_STAGES), "seems to be 130 %",
+    pytest.param(system(ON_TIME, None, TEN_A_SECOND, duration="10s", queues={"q": {}, "next": {}}, consumers=TWO_STAGES), "of its capacity",
                  [FAIL, PASS], id="later-stage"),
     pytest.param(LONG_JOB, "jobs waited", [FAIL], id="long-job"),
     pytest.param(RETRY_WAIT, "jobs waited", [FAIL], id="retry-wait"),

@@ -84,11 +84,11 @@ def test_a_failure_of_several_runs_counts_them_and_names_the_worst(crashq):
 def test_a_short_name_covers_delivery_in_measure_too(crashq, name, limit, shown):
     result, _ = run(crashq, system({name: limit}, faults=[{"at": "10s", "kill": "consumer w", "restart": "20s"}]), status=FAIL)
     assert result["outage"]["publish"]["longest"] == 0
-    assert shown in crashq("report", "out/latest", "--measure", name).stdout.split("\n\n")[-1]
+    assert shown in crashq("report", "out/latest", "--measure", name).stdout.split("overall")[-1]
 
 
 def test_tune_minimizes_the_outage_of_delivery_too(crashq):
-    scenario = system({}, vary={"faults.kill1.restart": ["20s", "5s", "10s"]}, faults=[{"at": "10s", "kill": "consumer w", "restart": "1s"}])
+    scenario = system({}, vary={"faults.kill1.restart": ["20s", "5s", "10s"]}, faults=[{"at": "10s", "kill": "consumer w", "restart": "30s"}])
     text = crashq("tune", crashq.write("s.yaml", scenario), "--minimize=max-outage", "--runs=6").stdout
     assert crashq.result()["tune"]["measure"] == "outage.overall.longest" and "restart = 5s" in text
 
