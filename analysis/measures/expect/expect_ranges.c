@@ -15,6 +15,7 @@
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/numbers.h"
 #include "analysis/text/severity.h"
+#include "sim/scenario/in_sync.h"
 #include "sim/scenario/spellings/formats.h"
 
 /* One expectation, and the run against which it is checked. */
@@ -416,6 +417,26 @@ static double with_silent_group(const struct expect_query *query, GString *why)
     return silent ? INFINITY : NAN;
 }
 
+/* A simulated producer starts again with its oldest message. Kafka's clients retry each request on its own, which
+ * changes the order unless the broker checks sequence numbers, or only one request is in flight. */
+static double with_separate_retries(const struct expect_query *query, GString *why)
+{
+    const struct scenario *scenario = query->scenario;
+    for (uint32_t i = 0; i < scenario->producer_count && scenario->has_profile && scenario->broker.name == NULL; i++) {
+        const struct scenario_producer *producer = &scenario->producers[i];
+        if (!producer->retries_errors || !producer->confirms || producer->attempts_max == 1 ||
+            producer->in_flight_max == 1 || !scope_has(query, producer->queue) ||
+            scenario_deduplicates(scenario, producer) || !(scope_value(query, "messages.resent") > 0))
+            continue;
+        g_autofree char *subject = measures_subject("producers", producer->name);
+        g_string_printf(why, "the real client of producer %s could have reordered the messages that it sent again",
+                        producer->name);
+        g_string_printf(query->advice, ". To keep their order, add --set %s.idempotent=true", subject);
+        return INFINITY;
+    }
+    return NAN;
+}
+
 /* Whether a node of the queue syncs its log more often than the queue asks, for the sake of another queue. */
 static bool is_synced_by_another(const struct scenario *scenario, const struct scenario_queue *queue)
 {
@@ -510,6 +531,7 @@ static const struct blind_spot {
     {" messages.lost ", with_unconfirmed, false},
     {" messages.lost_total messages.duplicated ", with_silent_group, true},
     {" messages.lost messages.lost_total messages.missing ", with_shared_log, false},
+    {" messages.reordered messages.reordered_completion ", with_separate_retries, false},
     {" messages.rejected ", with_given_up, false},
     {" max-outage ", with_dead_partition, false},
     {" diluted ", without_consumers, true},

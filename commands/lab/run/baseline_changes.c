@@ -142,15 +142,16 @@ static bool confirm_is_implied(struct config side)
 /* Lists a switch between these two designs under the key that the user has edited. */
 static void design_change_name(struct setting_change *change, const struct difference *difference)
 {
-    g_autofree char *old = config_text(difference->worse, "replication"),
-                    *now = config_text(difference->better, "replication");
+    const struct tree_node *filled[] = {tree_get(difference->worse.filled, "replication"),
+                                        tree_get(difference->better.filled, "replication")};
     if (!g_str_equal(difference->key, "confirm-after") || !confirm_is_implied(difference->better) ||
-        g_strcmp0(old, now) != 0 || g_strcmp0(change->from, "one") == 0)
+        filled[0] == NULL || filled[1] == NULL || !g_str_equal(filled[0]->text, filled[1]->text) ||
+        g_strcmp0(change->from, "one") == 0)
         return;
     bool is_async = g_strcmp0(change->to, "primary") == 0;
+    int queue_length = (int)(strlen(difference->path) - strlen(difference->key));
     change_clear(change);
-    change->key =
-        g_strdup_printf("%.*sreplication", (int)(strlen(difference->path) - strlen(difference->key)), difference->path);
+    change->key = g_strdup_printf("%.*sreplication", queue_length, difference->path);
     change->from = g_strdup(is_async ? "passive-sync" : "passive-async");
     change->to = g_strdup(is_async ? "passive-async" : "passive-sync");
 }

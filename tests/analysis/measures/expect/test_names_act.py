@@ -1,5 +1,6 @@
 """A setting acts as its name says or is an error, and a measure's name means the same everywhere."""
 import csv
+import re
 
 import pytest
 from pytest import approx
@@ -80,20 +81,28 @@ def test_a_failure_of_several_runs_counts_them_and_names_the_worst(crashq):
     assert f"in seed {worst}, expected at most 4s ({failed} of 12 runs failed, and this is the worst)" in text
 
 
-@pytest.mark.parametrize("name, limit, shown", [("max-outage", "1s", " 21"), ("max-stop", "1s", " 20"), ("availability", "99%", " 65")])
-def test_a_short_name_covers_delivery_in_measure_too(crashq, name, limit, shown):
+@pytest.mark.parametrize("name, limit", [("max-outage", "1s"), ("max-stop", "1s"), ("availability", "99%")])
+def test_a_short_name_covers_delivery_in_measure_too(crashq, name, limit):
     result, _ = run(crashq, system({name: limit}, faults=[{"at": "10s", "kill": "consumer w", "restart": "20s"}]), status=FAIL)
     assert result["outage"]["publish"]["longest"] == 0
-    assert shown in crashq("report", "out/latest", "--measure", name).stdout.split("overall")[-1]
+    value = re.search(r"^ +latest +([.0-9]+) [s%]$", crashq("report", "out/latest", "--measure", name).stdout, re.M)[1]
+    assert float(value) == approx(result["expectations"][0]["actual"] * (100 if "%" in limit else 1), rel=1e-3)
 
 
 def test_tune_minimizes_the_outage_of_delivery_too(crashq):
     scenario = system({}, vary={"faults.kill1.restart": ["20s", "5s", "10s"]}, faults=[{"at": "10s", "kill": "consumer w", "restart": "30s"}])
     text = crashq("tune", crashq.write("s.yaml", scenario), "--minimize=max-outage", "--runs=6").stdout
-    assert crashq.result()["tune"]["measure"] == "outage.overall.longest" and "restart = 5s" in text
+    assert crashq.result()["tune"]["measure"] == "outage.overall.longest" and re.search("best candidate is .*5s", text)
 
 
 def test_the_file_of_init_for_kafka_is_healthy(crashq):
     crashq("init", "--profile=kafka")
     assert "idle" not in crashq("run", "scenario.yaml").stderr
     assert crashq.result()["jobs"]["load"] < .6
+
+
+def test_the_order_is_undecided_if_a_kafka_client_could_retry_out_of_order(crashq):
+    scenario = system({"reordered": 0}, profile="kafka", duration="30s", cluster={"nodes": 3}, faults=[{"at": "5s", "power-off": "leader", "restart": "5s"}])
+    scenario["producers"]["web"]["idempotent"] = False
+    assert run(crashq, scenario, status=UNSURE)[0]["expectations"][0]["advice"].endswith("--set producers.web.idempotent=true")
+    run(crashq, scenario, "--set=producers.web.idempotent=true", status=PASS)

@@ -45,7 +45,7 @@ def test_without_the_option_all_fault_sets_run_and_show_a_new_loss(crashq):
 
 
 def test_compared_files_share_their_fault_sets(crashq):
-    crashq("compare", crashq.write("v1.yaml", PAYMENTS), crashq.write("v2.yaml", WEAKER), "--faults", "zone-dies", "--runs", 2)
+    crashq("compare", crashq.write("v1.yaml", PAYMENTS), crashq.write("v2.yaml", WEAKER), "--faults", "zone-dies", "--runs", 2, status=3)
     assert [row["name"] for row in crashq.result()["matrix"]["fault_sets"]] == ["none", "zone-dies"]
 
 
@@ -154,7 +154,7 @@ def test_the_recipe_for_ci_fails_a_weaker_version_until_a_commit_accepts_it(cras
     crashq.write("design.yaml", NO_FSYNC)
     assert (shell(commit), shell(recipe)) == (0, 1)
     cases = xml.etree.ElementTree.parse(crashq.directory / "junit.xml").iter("testcase")
-    assert [case.get("name") for case in cases if case.find("failure") is not None] == ["guarantees", "verdict"]
+    assert [case.get("name") for case in cases if case.find("failure") is not None] == ["guarantees", "safety settings", "verdict"]
     assert "queues.orders.fsync" in (crashq.directory / "comment.md").read_text().split("<details>")[0]
     assert (shell(f"{commit} -m 'Accept: queues.orders.fsync'"), shell(recipe)) == (0, 0)
     crashq.write("design.yaml", "queues: {")

@@ -100,17 +100,17 @@ def test_removing_the_zones_removes_a_test(crashq):
 TIMED = "duration: 30s\nqueues: {q: {}}\nproducers: {web: {queue: q, rate: 5/s}}\nconsumers: {worker: {queue: q, service: empirical(times.csv)}}\n"
 
 
-@pytest.mark.parametrize("times, status", [("10ms\n20ms\n", 0), ("190ms\n200ms\n", 1)])
+@pytest.mark.parametrize("times, status", [("time_ms\n10\n20\n", 0), ("time_ms\n190\n200\n", 1)], ids=["same", "slower"])
 def test_a_data_file_belongs_to_its_version(crashq, times, status):
     (crashq.directory / "old").mkdir()
-    crashq.write("old/times.csv", "10ms\n20ms\n")
+    crashq.write("old/times.csv", "time_ms\n10\n20\n")
     crashq.write("times.csv", times)
     crashq("compare", crashq.write("s.yaml", TIMED), "--baseline", crashq.write("old/s.yaml", TIMED), status=status)
     assert [change["key"] for change in crashq.result()["baseline"]["changes"]] == ["consumers.worker.service"] * status
 
 
 def test_a_piped_baseline_that_names_a_file_never_passes(crashq):
-    crashq.write("times.csv", "10ms\n20ms\n")
+    crashq.write("times.csv", "time_ms\n10\n20\n")
     command = [os.environ["CRASHQ"], "compare", crashq.write("s.yaml", TIMED), "--baseline=-"]
     assert subprocess.run(command, cwd=crashq.directory, input=TIMED, text=True, capture_output=True).returncode == 3
     assert found(crashq.result()["baseline"], "files") == ["files"]
