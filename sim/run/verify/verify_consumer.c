@@ -94,7 +94,8 @@ static void consumer_input(struct shadow *shadow, struct shadow_link *link)
     shadow->consumer.follows |= in->kind == INPUT_BOOT && shadow->links == 1;
     if (in->kind == INPUT_OPENED)
         shadow->consumer.owed |= OWES_SUBSCRIPTION;
-    if (link != NULL && link->cancelled && in->kind == INPUT_TIMER && !link->window_full) {
+    if (link != NULL && link->cancelled && !link->window_full &&
+        shadow_timer_fires(shadow, TIMER_RECONNECT + (uint32_t)(link - shadow->link))) {
         link->cancelled = false;
         shadow->consumer.owed |= OWES_SUBSCRIPTION;
     }
