@@ -12,7 +12,6 @@
 #include "sim/world/shape/shape_risks.h"
 
 #define REVIEWS_PER_RECOVERY 4
-#define SLOW_LINK_MAX_NS (250 * NS_PER_MS) /* a connection then opens well within its attempt (models/node/peers.c) */
 
 static int64_t review_interval_ns(const struct simulator *sim)
 {

@@ -4,7 +4,10 @@
 #ifndef CRASHQ_WORLD_SHAPE_RISKS_H
 #define CRASHQ_WORLD_SHAPE_RISKS_H
 
+#include "models/base/units.h"
 #include "sim/world/shape/shape.h"
+
+#define SLOW_LINK_MAX_NS (250 * NS_PER_MS) /* a connection then opens well within its attempt (models/node/peers.c) */
 
 /* A check that starts with the state of a run has the faults of both. */
 bool shape_checks(const struct world_shape *shape);

@@ -166,6 +166,22 @@ static void a_large_cluster_needs_more_time_between_its_candidates(void **state)
     }
 }
 
+static void a_wait_that_doubles_promises_a_leader_on_slow_links(void **state)
+{
+    (void)state;
+    struct small_scenario small;
+    small_scenario_init(&small);
+    small_scenario_cluster(&small, 3);
+    small.scenario.latency = variate_constant(200 * NS_PER_MS);
+    assert_true(properties_has(promised(&small, SHAPE_RUN), PROPERTY_LEADER_RETURNS));
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_ANSWERED));
+    small.scenario.latency = variate_constant(300 * NS_PER_MS);
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_LEADER_RETURNS));
+    small.scenario.latency = variate_constant(200 * NS_PER_MS);
+    small.scenario.detector.timeout_ns = NS_PER_S;
+    assert_false(properties_has(promised(&small, SHAPE_RUN), PROPERTY_LEADER_RETURNS));
+}
+
 static void equal_waits_before_an_election_promise_no_leader(void **state)
 {
     (void)state;
@@ -222,6 +238,7 @@ int main(void)
         cmocka_unit_test(a_network_slower_than_an_election_timeout_may_cost_it_too),
         cmocka_unit_test(an_asynchronous_primary_promises_until_somebody_may_take_over),
         cmocka_unit_test(a_large_cluster_needs_more_time_between_its_candidates),
+        cmocka_unit_test(a_wait_that_doubles_promises_a_leader_on_slow_links),
         cmocka_unit_test(equal_waits_before_an_election_promise_no_leader),
         cmocka_unit_test(once_is_promised_where_the_window_holds_all_there_will_be),
         cmocka_unit_test(the_window_of_a_check_needs_room_only_for_its_own_messages),
