@@ -429,9 +429,13 @@ static double with_separate_retries(const struct expect_query *query, GString *w
             scenario_deduplicates(scenario, producer) || !(scope_value(query, "messages.resent") > 0))
             continue;
         g_autofree char *subject = measures_subject("producers", producer->name);
+        bool can_deduplicate = producer->queue < scenario->queue_count && producer->acks == ACKS_AUTO &&
+                               scenario->queues[producer->queue].replication == REPLICATION_PASSIVE &&
+                               scenario_acks(scenario, producer) == ACKS_ALL;
         g_string_printf(why, "the real client of producer %s could have reordered the messages that it sent again",
                         producer->name);
-        g_string_printf(query->advice, ". To keep their order, add --set %s.idempotent=true", subject);
+        g_string_printf(query->advice, ". To keep their order, add --set %s.%s", subject,
+                        can_deduplicate ? "idempotent=true" : "max-in-flight=1");
         return INFINITY;
     }
     return NAN;

@@ -101,8 +101,9 @@ def test_the_file_of_init_for_kafka_is_healthy(crashq):
     assert crashq.result()["jobs"]["load"] < .6
 
 
-def test_the_order_is_undecided_if_a_kafka_client_could_retry_out_of_order(crashq):
+@pytest.mark.parametrize("replication, setting", [("none", "max-in-flight=1"), ("passive-sync", "idempotent=true")])
+def test_the_order_is_undecided_if_a_kafka_client_could_retry_out_of_order(crashq, replication, setting):
     scenario = system({"reordered": 0}, profile="kafka", duration="30s", cluster={"nodes": 3}, faults=[{"at": "5s", "power-off": "leader", "restart": "5s"}])
-    scenario["producers"]["web"]["idempotent"] = False
-    assert run(crashq, scenario, status=UNSURE)[0]["expectations"][0]["advice"].endswith("--set producers.web.idempotent=true")
-    run(crashq, scenario, "--set=producers.web.idempotent=true", status=PASS)
+    scenario["producers"]["web"]["idempotent"], scenario["queues"]["q"]["replication"] = False, replication
+    assert run(crashq, scenario, status=UNSURE)[0]["expectations"][0]["advice"].endswith(f"--set producers.web.{setting}")
+    run(crashq, scenario, f"--set=producers.web.{setting}", status=PASS)
