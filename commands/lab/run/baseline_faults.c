@@ -1,6 +1,6 @@
 /* Finds the failures of a gate's baseline that the current version no longer tests. They still run in this gate, but
- * would be missing from the next baseline. crashq cannot tell whether a changed fault is milder, so any change counts.
- * Renaming a set or adding faults to it is allowed. */
+ * would be missing from the next baseline. A fault can get another name, or last longer. crashq cannot tell whether any
+ * other change makes it milder, so each one counts. Renaming a set or adding faults to it is allowed. */
 #include "commands/lab/run/baseline.h"
 #include "sim/scenario/variants/fault_sets.h"
 #include "sim/scenario/yaml/value.h"
@@ -28,13 +28,39 @@ static gboolean nodes_mean_same(gconstpointer first, gconstpointer second)
     return same;
 }
 
+static bool lasts_longer(const struct tree_node *now, const struct tree_node *old)
+{
+    if (now == NULL || old == NULL || now->kind != TREE_TEXT || old->kind != TREE_TEXT)
+        return false;
+    int64_t now_ns = 0, old_ns = 0;
+    g_autofree char *problem = value_duration(now->text, &now_ns), *old_problem = value_duration(old->text, &old_ns);
+    return problem == NULL && old_problem == NULL && now_ns > old_ns;
+}
+
+/* The times of several faults decide how they overlap, so only a single fault may move. */
+static bool fault_covers(const struct tree_node *now, const struct tree_node *old, bool may_move)
+{
+    bool covers = tree_count(old) > 0;
+    for (guint i = 0; i < tree_count(old) + tree_count(now); i++) {
+        const char *key = i < tree_count(old) ? tree_name_at(old, i) : tree_name_at(now, i - tree_count(old));
+        bool is_length = g_str_equal(key, "for") || g_str_equal(key, "restart");
+        covers &= g_str_equal(key, "name") || (may_move && g_str_equal(key, "at")) ||
+                  nodes_mean_same(tree_get(now, key), tree_get(old, key)) ||
+                  (is_length && lasts_longer(tree_get(now, key), tree_get(old, key)));
+    }
+    return covers;
+}
+
 static bool faults_are_kept(const struct tree_node *old, const struct tree_node *now)
 {
-    bool kept = true;
-    for (guint i = 0; old != NULL && old->kind == TREE_LIST && i < old->items->len; i++)
-        kept &= now != NULL && now->kind == TREE_LIST &&
-                g_ptr_array_find_with_equal_func(now->items, old->items->pdata[i], nodes_mean_same, NULL);
-    return kept;
+    for (guint i = 0; old != NULL && old->kind == TREE_LIST && i < old->items->len; i++) {
+        bool is_kept = false;
+        for (guint at = 0; now != NULL && now->kind == TREE_LIST && at < now->items->len; at++)
+            is_kept |= fault_covers(now->items->pdata[at], old->items->pdata[i], old->items->len == 1);
+        if (!is_kept)
+            return false;
+    }
+    return true;
 }
 
 /* baseline_expectations.c compares `expect`. */

@@ -106,11 +106,15 @@ static void work_compare(struct gate *gate, const struct probe *calm, const char
 
 static bool deduplicates(const struct scenario *scenario, const char *queue)
 {
-    for (uint32_t i = 0; i < scenario->consumer_count; i++)
-        if (scenario->consumers[i].dedupe_window == 0 &&
-            g_str_equal(scenario->queues[scenario->consumers[i].queue].name, queue))
+    bool has_consumer = false;
+    for (uint32_t i = 0; i < scenario->consumer_count; i++) {
+        if (!g_str_equal(scenario->queues[scenario->consumers[i].queue].name, queue))
+            continue;
+        if (scenario->consumers[i].dedupe_window == 0)
             return false;
-    return true;
+        has_consumer = true;
+    }
+    return has_consumer;
 }
 
 /* The oracle promises `no-duplicate` only for a limited number of messages, which few scenarios have. */

@@ -150,9 +150,20 @@ static GArray *scopes_of(const struct experiment *const *cells)
     return scopes;
 }
 
-/* Moving failed jobs to a new dead-letter queue is an improvement. */
+static bool finishes_dead_letters(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->consumer_count; i++)
+        if (scenario->queues[scenario->consumers[i].queue].receives_letters)
+            return true;
+    return false;
+}
+
+/* Moving failed jobs to a new dead-letter queue is an improvement. So is finishing them there, however late. */
 static bool is_comparable(struct scope scope, const struct impact *impact)
 {
+    if (g_str_equal(impact->path, "latency.completion.max"))
+        return finishes_dead_letters(scope.cells[BASELINE]->scenario) ==
+               finishes_dead_letters(scope.cells[CURRENT]->scenario);
     return !g_str_equal(impact->path, "messages.dead_lettered") ||
            (scope.cells[BASELINE]->scenario->has_dead_letters && scope.cells[CURRENT]->scenario->has_dead_letters);
 }

@@ -161,6 +161,24 @@ static void conditions_share(struct tree_node *const *trees)
     }
 }
 
+/* Both versions are judged by the current expectations, so a stricter one that the baseline fails too is no regression.
+ * The baseline does without those that name something it lacks. */
+static void expectations_share(const struct gate *gate, struct tree_node *const *trees)
+{
+    const struct tree_node *wanted = tree_get(trees[CURRENT], "expect");
+    if (tree_count(wanted) == 0 || !values_differ(trees[BASELINE], trees[CURRENT], "expect"))
+        return;
+    tree_remove(trees[BASELINE], "expect");
+    for (guint i = 0; i < tree_count(wanted); i++) {
+        g_autoptr(GPtrArray) problems = NULL;
+        value_copy(tree_open(trees[BASELINE], "expect"), wanted, tree_name_at(wanted, i));
+        struct scenario *scenario = scenario_load_filled(gate->file, trees[BASELINE], &problems);
+        if (scenario == NULL)
+            tree_remove(tree_get(trees[BASELINE], "expect"), tree_name_at(wanted, i));
+        g_clear_pointer(&scenario, scenario_free);
+    }
+}
+
 /* The versions' own failures run without --faults, and if --faults includes `standard`. */
 static bool runs_own_faults(const struct input_options *input)
 {
@@ -199,6 +217,7 @@ static void zone_sets_add(struct tree_node *root, const struct gate *gate)
 static struct tree_node *versions_join(const struct gate *gate, const struct input_options *input)
 {
     struct tree_node *trees[VERSIONS] = {tree_copy(gate->trees[BASELINE]), tree_copy(gate->trees[CURRENT])};
+    expectations_share(gate, trees);
     for (enum version_id version = 0; version < VERSIONS && runs_own_faults(input); version++)
         own_faults_list(trees, version);
     sets_share(trees);

@@ -7,7 +7,7 @@
 #include "sim/scenario/in_sync.h"
 #include "sim/scenario/zones.h"
 
-enum { STRENGTHS_MAX = 16 };
+enum { STRENGTHS_MAX = 24 };
 
 struct strengths { /* of one entry; both versions list the same settings in the same order */
     guint count;
@@ -65,6 +65,8 @@ static struct strengths queue_strengths(const struct scenario *scenario, uint32_
     strength_add(&list, is_async, -(double)(queue->ship_every_ns + queue->ship_delay_ns), "replicates later");
     strength_add(&list, true, queue->unavailable != UNAVAILABLE_DROP, "drops publishes while it is down");
     strength_add(&list, true, queue->rules.dead_letters, "protects its dead letters less");
+    strength_add(&list, queue->rules.dead_letters != DEAD_LETTERS_NONE, queue->delivery_limit != 0,
+                 "no longer moves a poison message to its dead-letter queue");
     strength_add(&list, true, queue->rules.single_active, "no longer has a single active consumer");
     strength_add(&list, queue->is_log, scenario->offset_replicas, "keeps fewer copies of its offsets");
     strength_add(&list, queue->is_log, or_unlimited((double)queue->retention_bytes), "retains fewer bytes");

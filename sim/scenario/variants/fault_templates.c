@@ -202,25 +202,39 @@ static const struct scenario_queue *target_queue(const struct fit *fit, const st
     return &scenario->queues[offered_busiest_queue(scenario, fault_timing_faults(fit->timing))];
 }
 
-/* The faults hit the same queue in all variants that have it. */
-static const struct scenario_queue *variant_queue(const struct fit *fit, const struct scenario *scenario)
+static const struct scenario_queue *queue_named(const struct scenario *scenario, const char *name)
 {
-    const char *name = target_queue(fit, fit->example_scenario)->name;
     for (uint32_t i = 0; i < scenario->queue_count; i++)
         if (g_str_equal(scenario->queues[i].name, name))
             return &scenario->queues[i];
-    return target_queue(fit, scenario);
+    return NULL;
+}
+
+/* The faults hit the same queue in all variants that have it. */
+static const struct scenario_queue *variant_queue(const struct fit *fit, const struct scenario *scenario)
+{
+    const struct scenario_queue *queue = queue_named(scenario, target_queue(fit, fit->example_scenario)->name);
+    return queue != NULL ? queue : target_queue(fit, scenario);
+}
+
+static bool is_in_all_variants(const struct fit *fit, const struct scenario_queue *queue)
+{
+    for (guint i = 0; i < fit->variants->len; i++)
+        if (queue_named(fit->variants->pdata[i], queue->name) == NULL)
+            return false;
+    return true;
 }
 
 /* Of the other replicas. A slow node that leads another queue would slow every design down, so such a node comes last.
- * NODES_MAX: there is no follower. */
-static uint32_t follower_of(const struct scenario *scenario, const struct scenario_queue *queue)
+ * A queue that only some variants have does not count, so that all meet the same fault. NODES_MAX: no follower. */
+static uint32_t follower_of(const struct fit *fit, const struct scenario *scenario, const struct scenario_queue *queue)
 {
     bool is_active = queue->replication == REPLICATION_ACTIVE; /* its $leader is its first running replica */
     node_set others = queue->replicas & ~node_bit(is_active ? nodes_first(queue->replicas) : queue->first);
     node_set idle = others;
     for (uint32_t i = 0; i < scenario->queue_count; i++)
-        idle &= ~node_bit(scenario->queues[i].first);
+        if (is_in_all_variants(fit, &scenario->queues[i]))
+            idle &= ~node_bit(scenario->queues[i].first);
     return others != 0 ? nodes_first(idle != 0 ? idle : others) : NODES_MAX;
 }
 
@@ -228,7 +242,7 @@ static uint32_t follower_of(const struct scenario *scenario, const struct scenar
 static void follower_note(const struct fit *fit, struct tree_node *root)
 {
     const struct scenario *scenario = fit->example_scenario;
-    uint32_t follower = follower_of(scenario, target_queue(fit, scenario));
+    uint32_t follower = follower_of(fit, scenario, target_queue(fit, scenario));
     for (const struct scenario_queue *queue = scenario->queues; queue < scenario->queues + scenario->queue_count;
          queue++)
         if (queue->first == follower && queue->replication != REPLICATION_ACTIVE)
@@ -246,8 +260,8 @@ static void node_targets_add(struct tree_node *targets, const struct fit *fit, c
     target_add(targets, "$replicas", "", scenario->nodes[queue->first].name);
     for (node_set left = others; left != 0; left &= left - 1)
         target_add(targets, "$replicas", "", scenario->nodes[nodes_first(left)].name);
-    if (follower_of(scenario, queue) != NODES_MAX)
-        target_add(targets, "$follower", "", scenario->nodes[follower_of(scenario, queue)].name);
+    if (follower_of(fit, scenario, queue) != NODES_MAX)
+        target_add(targets, "$follower", "", scenario->nodes[follower_of(fit, scenario, queue)].name);
     else /* the loader then says why there is none */
         target_add(targets, "$follower", "random followers of ", queue->name);
     const struct zones *zones = scenario->zones; /* without any, the loader says how to add them */

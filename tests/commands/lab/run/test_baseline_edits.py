@@ -145,3 +145,32 @@ def test_the_report_of_a_gate_repeats_the_gate(crashq):
 def test_too_many_candidates_are_called_so(crashq):
     scenario = SHOP | {"vary": {"consumers.worker.prefetch": list(range(1, 102))}}
     assert "at most 100" in crashq("compare", crashq.write("s.yaml", scenario), "--faults=machine-dies", status=2).stderr
+
+
+@pytest.mark.parametrize("limit", ["1000ms", "500ms"])
+def test_an_expectation_that_the_baseline_fails_too_is_no_regression(crashq, limit):
+    old = edited(SHOP, {"expect.max-outage": "1s"})
+    new = edited(old, MAIL | {"expect.max-outage": limit})
+    new["expect"] |= {"queues.orders.delivery.max": "1s", "queues.mail.messages.lost": 0}
+    result = gate(crashq, old, new, "--faults=machine-dies", status=0)
+    assert found(result, "known") + found(result, "shared") == ["machine-dies"]
+
+
+@pytest.mark.parametrize("change, status", [({"name": "crash"}, 0), ({"restart": "6s"}, 0), ({"restart": "4s"}, 1), ({"at": "9s"}, 0), ({"kill": "n2"}, 1)])
+def test_a_fault_can_be_renamed_and_last_longer(crashq, change, status):
+    fault = {"name": "kill", "at": "8s", "kill": "n1", "restart": "5s"}
+    gate(crashq, edited(SHOP, {"faults": [fault]}), edited(SHOP, {"faults": [fault | change]}), status=status)
+
+
+def test_a_new_queue_does_not_move_the_slow_node_to_an_old_leader(crashq):
+    old = edited(SHOP, MAIL | {"consumers.mailer.prefetch": 1, "producers.signup.rate": "4/s"})
+    gate(crashq, old, edited(old, {"queues.parked": {"replication": "quorum"}}), "--faults=slow-follower", status=0)
+
+
+PARKS = {"queues.orders": {"replication": "quorum", "delivery-limit": 3, "dead-letter": {"queue": "parked"}}, "queues.parked": {"replication": "quorum"},
+         "consumers.worker.reject": {"poison-every": 20, "requeue": True}, "consumers.worker.service": "300ms", "consumers.worker.count": 6, "expect": {}}
+
+
+@pytest.mark.parametrize("change, status", [({"consumers.triage": {"queue": "parked", "service": "2s"}}, 0), ({"queues.orders.delivery-limit": "unlimited"}, 1)])
+def test_dead_letters_may_get_a_consumer_and_must_keep_their_limit(crashq, change, status):
+    gate(crashq, edited(SHOP, PARKS), edited(edited(SHOP, PARKS), change), status=status)
