@@ -332,7 +332,8 @@ static void put_item(GString *text, const struct world_shape *shape, const struc
     } else if (item == 's') {
         static const char *const claims[] = {[CLAIM_IN_SYNC] = "",
                                              [CLAIM_ELIGIBLE] = ", as an eligible replica",
-                                             [CLAIM_UNCLEAN] = ", although it was not in sync"};
+                                             [CLAIM_UNCLEAN] = ", although it was not in sync",
+                                             [CLAIM_PROMOTED] = ", because its site was promoted"};
         g_string_append(text, claims[event->claim]);
     } else if (item == 'k') {
         g_string_append(text, event->value ? ", in memory only" : "");

@@ -544,6 +544,7 @@ enum {
      * FRAME_NEGATIVE: a queue was left out because of a cycle */
     INPUT_DEAD_LETTER,
     INPUT_SESSIONS, /* `verdicts`, to a controller, with broker_config.gets_sessions */
+    INPUT_PROMOTE,  /* with broker_config.standby, see enum promote_command in sites.h */
 };
 enum input_flag {
     INPUT_PEER_NODE = 1,

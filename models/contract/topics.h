@@ -37,7 +37,8 @@ struct topic_config {
     uint8_t assignment; /* group: enum assignment */
     uint8_t folds;      /* partition: see models/topic/topic.h */
     uint8_t timed;      /* 0: in a check, where time stands still and members send no heartbeats */
-    uint8_t reserved[9];
+    uint8_t mirrored;   /* there is a standby site, see sites.h */
+    uint8_t reserved[8];
 };
 static_assert(sizeof(struct topic_config) == 72, "no padding in stored structs");
 

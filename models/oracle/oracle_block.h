@@ -17,6 +17,7 @@
 
 #include <stddef.h>
 
+#include "models/contract/sites.h"
 #include "models/base/node_set.h"
 #include "models/base/seqset.h"
 #include "models/oracle/oracle.h"
@@ -117,7 +118,8 @@ struct queue_state {
     uint8_t calm;                   /* the last review found nothing open; see liveness.c */
     uint8_t stirred;                /* REVIEWS at progress, a backlog or a fault; each other review subtracts 1 */
     uint8_t backing_off;            /* reviews that did not count, because the waiting producers were not connected */
-    uint8_t reserved2[3];
+    uint8_t reserved2;
+    uint16_t promotion;  /* the newest one that a node has reported, see models/contract/sites.h */
     uint16_t primary;    /* PASSIVE: of `epoch`; also in checks */
     uint16_t exposure;   /* enum exposure, with config.fences */
     node_set idle;       /* only during a review: bit per node at which a consumer has room */
@@ -126,6 +128,8 @@ struct queue_state {
     /* with config.fences, bit per node */
     node_set eligible, proposed_eligible; /* beside `in_sync` and `proposed` */
     node_set doubted;                     /* it has crashed, and not reported since that it is complete */
+    node_set site;     /* the nodes of the site of `epoch`; without a standby, all bits */
+    node_set informed; /* the running nodes that know of `promotion` */
 };
 
 /* An entry in the logs of a Raft group. Several entries with the same index are ordered by term and digest. */
@@ -232,12 +236,12 @@ struct oracle {
 
 static_assert(sizeof(struct live) == 8 && sizeof(struct live_copies) == 6, "no padding in stored structs");
 static_assert(sizeof(struct log_event) == 32 && sizeof(struct unacked_delivery) == 16, "no padding in stored structs");
-static_assert(sizeof(struct queue_state) == sizeof(struct property_set) + 160, "no padding in stored structs");
+static_assert(sizeof(struct queue_state) == sizeof(struct property_set) + 176, "no padding in stored structs");
 static_assert(sizeof(struct node_view) == 32 && sizeof(struct link_view) == 48, "no padding in stored structs");
 static_assert(sizeof(struct log_entry) == 32 && sizeof(struct log_view) == 32, "no padding in stored structs");
 static_assert(sizeof(struct oracle_client) == 16 && sizeof(struct client_view) == 96, "no padding in stored structs");
 static_assert(QUEUES_MAX < 1 << 14, "further_count counts queues");
-static_assert(sizeof(struct oracle) == 2 * sizeof(struct property_set) + 168, "no padding in stored structs");
+static_assert(sizeof(struct oracle) == 2 * sizeof(struct property_set) + 176, "no padding in stored structs");
 
 /* The observation that is being judged. */
 struct judgement {
@@ -306,11 +310,30 @@ static inline node_set queue_servers(const struct queue_state *state)
     return state->config.replication == REPLICATION_PASSIVE ? state->leading : state->config.replicas;
 }
 
-/* Whether these nodes are a majority of those that store the views of passive queues. */
-static inline bool controllers_agree(const struct oracle *oracle, node_set nodes)
+/* The replicas that can enter the in-sync set. Those of the other site only mirror the queue. */
+static inline node_set queue_members(const struct queue_state *state)
 {
-    uint32_t controllers = oracle->config.controllers != 0 ? oracle->config.controllers : oracle->config.nodes;
-    return 2 * bits_count(nodes >> (oracle->config.nodes - controllers)) > controllers;
+    return state->config.replicas & state->site;
+}
+
+/* Whether a site was promoted, and has had no leader since. */
+static inline bool queue_awaits_site(const struct queue_state *state)
+{
+    return state->promotion > promotion_of_term(state->epoch);
+}
+
+/* The nodes that store the views of passive queues. */
+static inline node_set nodes_controllers(const struct oracle *oracle)
+{
+    node_set all = nodes_below(oracle->config.nodes);
+    return oracle->config.controllers == 0 ? all : all & ~(all >> oracle->config.controllers);
+}
+
+/* Whether these nodes are a majority of the controllers of a site. */
+static inline bool controllers_agree(const struct oracle *oracle, node_set site, node_set nodes)
+{
+    node_set controllers = nodes_controllers(oracle) & site;
+    return 2 * bits_count(nodes & controllers) > bits_count(controllers);
 }
 
 /* Whether each member of the in-sync set must have each confirmed message. */

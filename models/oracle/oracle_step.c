@@ -121,7 +121,8 @@ void oracle_init(struct oracle *oracle, const struct oracle_config *config, cons
     for (uint16_t queue = 0; queue < config->queues; queue++) {
         struct queue_state *state = queue_state(oracle, queue);
         state->config = queues[queue];
-        state->in_sync = state->proposed = queues[queue].replicas;
+        state->site = site_nodes(config->standby, SITE_FIRST);
+        state->in_sync = state->proposed = queue_members(state);
         if (queues[queue].forwards && queues[queue].replication == REPLICATION_NONE)
             state->primary = nodes_first(queues[queue].replicas);
     }

@@ -47,7 +47,7 @@ void role_update_leadership(struct node *node, uint16_t queue)
     const struct replica *replica = replica_at(node, queue);
     enum lead_stage stage = replica->role == ROLE_ELECT ? LEAD_ELECTED : LEAD_NONE;
     if (replica->role == ROLE_LEADER)
-        stage = as_leader(replica)->paused || as_leader(replica)->hands_over ? LEAD_ACTIVE : LEAD_SERVING;
+        stage = as_leader(replica)->paused || leader_leaves(as_leader(replica)) ? LEAD_ACTIVE : LEAD_SERVING;
     bool known = stage != LEAD_NONE || replica_trusts_leader(node, replica);
     leadership_set(node, queue, stage, known ? (uint16_t)(1 + replica->view.leader) : 0, replica->view.term);
     leadership_at(node, queue)->accepts = stage >= LEAD_ACTIVE;

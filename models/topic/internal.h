@@ -39,7 +39,6 @@ void partition_trimmed(struct pool *pool, struct topic *topic); /* its oldest se
 
 /* group.c */
 void group_begin(struct pool *pool, struct topic *topic, int64_t now_ms);
-void group_end(struct pool *pool, struct topic *topic);
 
 /* assign.c. Turns the claims of the members into their partitions. */
 void group_assign(struct pool *pool, struct topic *topic);

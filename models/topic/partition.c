@@ -8,6 +8,7 @@
  * whole segments, and only at a check. A segment is due when its newest record is older than the retention time, or
  * when the partition keeps its retention size without it. Without retention, a partition needs no segments. */
 #include "models/base/units.h"
+#include "models/contract/sites.h"
 #include "models/topic/internal.h"
 
 #define FOLD_RECORDS_MAX 1024U
@@ -375,7 +376,9 @@ struct seek partition_seek(const struct pool *pool, const struct queue *queue, u
     const struct topic *topic = topic_at(pool, queue->number);
     const struct partition *partition = &topic->partition;
     enum seek_cause cause = SEEK_AS_ASKED;
-    if ((flags & FETCH_DETECTS) && term != 0 && term_end(pool, topic, term) < offset) {
+    /* A mirror translates an offset of the other site, and rounds down. So it skips none of the later records. */
+    bool is_foreign = topic->config.mirrored && promotion_of_term(term) < promotion_of_term(topic->term);
+    if (((flags & FETCH_DETECTS) || is_foreign) && term != 0 && term_end(pool, topic, term) < offset) {
         offset = term_end(pool, topic, term);
         cause = SEEK_TRUNCATED;
     }

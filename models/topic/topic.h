@@ -130,6 +130,7 @@ static inline struct topic *topic_at(const struct pool *pool, uint32_t queue)
 
 void topic_begin(struct pool *pool, const struct queue *queue, uint64_t term, int64_t now_ms, int64_t wall_ms);
 void topic_end(struct pool *pool, const struct queue *queue);
+void group_end(struct pool *pool, struct topic *topic); /* a coordinator forgets all members */
 /* Each entry that the leader adds, and each one that it removes, before queue_forget(). */
 void topic_entered(struct pool *pool, const struct queue *queue, struct entry_ref ref, int64_t wall_ms);
 void topic_removed(struct pool *pool, const struct queue *queue, struct entry_ref ref);

@@ -183,7 +183,8 @@ uint32_t faults_most(const struct world_shape *shape)
 {
     const struct scenario_check *check = &shape->scenario->check;
     const uint32_t kinds[] = {check->kills, check->power_offs, shape->pair_count > 0 ? check->stops : 0,
-                              check->disconnects, shape->pair_count > 0 ? check->suspicions : 0, check->disk_errors};
+                              check->disconnects, shape->pair_count > 0 ? check->suspicions : 0, check->disk_errors,
+                              check->promotions};
     uint32_t most = 0, in_all = check->faults < CHECK_IN_ROUNDS ? check->faults : CHECK_UNLIMITED;
     for (unsigned i = 0; i < sizeof kinds / sizeof *kinds && most != CHECK_UNLIMITED; i++)
         most = kinds[i] < CHECK_IN_ROUNDS ? most + kinds[i] : CHECK_UNLIMITED;

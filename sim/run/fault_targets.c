@@ -4,6 +4,7 @@
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/run/guest/guest_connections.h"
+#include "sim/run/sites/sites.h"
 #include "sim/world/shape/shape_pipeline.h"
 #include "sim/world/shape/shape_zones.h"
 
@@ -40,6 +41,11 @@ static uint64_t queue_primary(const struct simulator *sim, uint32_t queue)
 {
     uint32_t node = world_primary(sim->world, (uint16_t)queue);
     return node == UINT32_MAX ? 0 : UINT64_C(1) << node;
+}
+
+static node_set serving_replicas(const struct simulator *sim, uint32_t queue)
+{
+    return queue_site_replicas(&sim->scenario->queues[queue], sites_serving(sim, queue));
 }
 
 static bool selector_has(const struct simulator *sim, const struct scenario_selector *selector, uint64_t nodes,
@@ -90,10 +96,10 @@ static uint64_t selector_nodes(const struct simulator *sim, uint32_t fault, enum
         return queue_primary(sim, selector->queue);
     case SELECT_BACKUPS:
         return selector_random(sim, fault, question,
-                               sim->scenario->queues[selector->queue].replicas & ~queue_primary(sim, selector->queue),
+                               serving_replicas(sim, selector->queue) & ~queue_primary(sim, selector->queue),
                                selector->count);
     case SELECT_REPLICAS:
-        return selector_random(sim, fault, question, sim->scenario->queues[selector->queue].replicas, selector->count);
+        return selector_random(sim, fault, question, serving_replicas(sim, selector->queue), selector->count);
     case SELECT_PROGRAM_NODE:
     case SELECT_PROGRAM_NODES:
         return program_nodes(sim, fault, selector->kind == SELECT_PROGRAM_NODES);
@@ -275,6 +281,8 @@ enum fault_skip fault_skip_reason(const struct simulator *sim, uint32_t fault, u
         *ret_actor = sim->shape->guest;
         return fault_signals_program(scenario) ? SKIP_DOWN : SKIP_DISCONNECTED;
     }
+    if (scenario->kind == &fault_promote && sim->sites == NULL)
+        return SKIP_ONE_SITE;
     if (scope == FAULT_OF_GROUPS)
         return partition_lacks_leader(sim, fault) ? SKIP_NO_LEADER : SKIP_NO_LINK;
     uint32_t actor = selector_first(sim, fault, ASK_TARGETS, &scenario->target);
@@ -288,6 +296,8 @@ enum fault_skip fault_skip_reason(const struct simulator *sim, uint32_t fault, u
         return SKIP_NO_DATA;
     if (scenario->kind->disk == FAULT_FAILS_DISK && world_actor_up(sim->world, actor))
         return SKIP_ACTIVE;
+    if (scenario->kind == &fault_promote && sim->sites->wanted == scenario_site_of(sim->scenario, actor))
+        return SKIP_SERVES;
     bool down = !world_actor_up(sim->world, actor) || sim->host_slots[actor].stop != 0; /* or stops */
     return down ? SKIP_DOWN : SKIP_DISCONNECTED;
 }

@@ -8,6 +8,7 @@
 #include "models/base/check.h"
 #include "models/oracle/observed_wire.h"
 #include "sim/run/clocks.h"
+#include "sim/run/sites/sites.h"
 #include "sim/run/workers/autoscaler.h"
 #include "sim/world/shape/shape_risks.h"
 
@@ -110,13 +111,19 @@ static bool client_finds(const struct simulator *sim, uint32_t client, node_set 
     const struct client_config *config = &sim->shape->client[client - sim->shape->node_count];
     if (config->balanced == GUIDE_BALANCER)
         return sim->balancer.healthy == nodes;
-    node_set others = config->order == ORDER_NEXT ? 0 : client_known_nodes(config) & ~nodes;
+    node_set known = client_known_nodes(config);
+    if (sim->sites != NULL) {
+        known = 0;
+        for (uint32_t i = 0; i < client_address_count(config); i++)
+            known |= node_bit(client_address(config, i)) & sites_client_brokers(sim, client);
+    }
+    node_set others = config->order == ORDER_NEXT ? 0 : known & ~nodes;
     if (config->balanced == GUIDE_METADATA) /* any of them can name a former leader */
         others = nodes_below(scenario_brokers(sim->scenario)) & ~nodes;
     for (node_set left = others; left != 0; left &= left - 1)
         if (world_actor_up(sim->world, nodes_first(left)))
             return false;
-    return config->address_count == 0 || (client_known_nodes(config) & nodes) != 0;
+    return config->address_count == 0 || (known & nodes) != 0;
 }
 
 static uint32_t clients_hit(const struct simulator *sim, node_set nodes)
@@ -177,13 +184,18 @@ static bool node_controls(const struct simulator *sim, uint32_t node)
     return sim->scenario->controllers == 0 || node >= scenario_brokers(sim->scenario);
 }
 
+static node_set controllers_of(const struct simulator *sim, uint32_t node)
+{
+    return scenario_site_voters(sim->scenario, scenario_site_of(sim->scenario, node));
+}
+
 static bool node_is_lost(const struct simulator *sim, uint32_t node)
 {
     if (!world_actor_up(sim->world, node) || sim->host_slots[node].pauses > 0)
         return true;
     uint32_t others = 0;
     for (uint32_t other = 0; other < sim->shape->node_count; other++) {
-        if (other == node || !node_controls(sim, other))
+        if (other == node || (controllers_of(sim, node) >> other & 1) == 0)
             continue;
         if (nodes_touch(sim, node, other))
             return false;
@@ -197,27 +209,25 @@ static node_set controllers_reached(const struct simulator *sim, uint32_t node)
 {
     node_set reached = 0;
     for (uint32_t other = 0; other < sim->shape->node_count && actor_works(sim, node); other++)
-        if (node_controls(sim, other) && actor_works(sim, other) && actors_reach(sim, node, other))
+        if ((controllers_of(sim, node) >> other & 1) != 0 && actor_works(sim, other) && actors_reach(sim, node, other))
             reached |= node_bit(other);
     return reached;
 }
 
 static struct control control_find(const struct simulator *sim)
 {
-    node_set controllers = 0, able = 0, heard = 0, lost = 0;
-    for (uint32_t node = 0; node < sim->shape->node_count; node++) {
-        controllers |= (node_set)node_controls(sim, node) << node;
+    node_set able = 0, heard = 0, lost = 0;
+    for (uint32_t node = 0; node < sim->shape->node_count; node++)
         lost |= (node_set)node_is_lost(sim, node) << node;
-    }
     for (uint32_t node = 0; node < sim->shape->node_count; node++) {
-        node_set reached = controllers_reached(sim, node);
+        node_set reached = controllers_reached(sim, node), controllers = controllers_of(sim, node);
         able |= (node_set)(2 * bits_count(reached) > bits_count(controllers)) << node;
         heard |= (node_set)(reached == (controllers & ~lost)) << node;
     }
-    return (struct control){.able = able,
-                            .heard = (controllers & ~lost & ~heard) == 0 ? heard & able : 0,
-                            .lost = lost,
-                            .faultless = sim->targets.count == 0};
+    for (enum site site = SITE_FIRST; site < SITES; site++)
+        if ((scenario_site_voters(sim->scenario, site) & ~lost & ~heard) != 0)
+            heard &= ~scenario_site_nodes(sim->scenario, site);
+    return (struct control){.able = able, .heard = heard & able, .lost = lost, .faultless = sim->targets.count == 0};
 }
 
 static void session_may_end(struct simulator *sim, int64_t ends_ns)
@@ -312,8 +322,12 @@ static uint64_t backoff_reviews(const struct simulator *sim)
  * have to wait. */
 static bool group_is_overruled(const struct simulator *sim, node_set group)
 {
-    uint32_t active = sim->shape->keeps_sessions ? controller_active(sim) : NODES_MAX;
-    return active != NODES_MAX && (group >> active & 1) == 0 && (controllers_reached(sim, active) & group) != 0;
+    for (node_set left = group; left != 0 && sim->shape->keeps_sessions; left &= left - 1) {
+        uint32_t node = nodes_first(left), active = controller_active(sim, node);
+        if (active != NODES_MAX && (group >> active & 1) == 0 && (controllers_reached(sim, active) >> node & 1) != 0)
+            return true;
+    }
+    return false;
 }
 
 /* The latency up to which a slow link still works. No detector may take its round trip for a failure. */

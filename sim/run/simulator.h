@@ -76,6 +76,8 @@ enum fault_skip {
     SKIP_DISCONNECTED, /* the target, `actor`, had no connections */
     SKIP_NO_LEADER,    /* the queue had no leader */
     SKIP_NO_LINK,      /* the targets had no connections to each other */
+    SKIP_ONE_SITE,     /* a promotion found no standby */
+    SKIP_SERVES,       /* ... that its site was promoted already */
     SKIP_NO_DATA,      /* the target, `actor`, had no synced record, or only a damaged log */
 };
 

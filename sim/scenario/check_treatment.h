@@ -42,6 +42,7 @@ enum fault_treatment {
     STANDS_DISCONNECT,
     STANDS_SILENCE, /* suspicions between nodes, and disconnects of clients */
     STANDS_STALL,
+    STANDS_PROMOTION,
     STANDS_TIMERS, /* each rule with a time can act, however long that is */
 };
 

@@ -6,7 +6,7 @@
 #include "sim/scenario/variants/resets.h"
 #include "sim/scenario/yaml/stored_tree.h"
 
-const char *const design_names[DESIGNS] = {"active", "passive-async", "passive-sync", "quorum", "none"};
+const char *const design_names[DESIGNS] = {"active", "passive-async", "passive-sync", "quorum", "none", "fallback"};
 
 static bool has_text(const struct tree_node *map, const char *key, const char *text)
 {
@@ -47,6 +47,8 @@ static enum design design_of_keys(const struct tree_node *queue)
 {
     if (has_text(queue, "replication", "passive"))
         return has_text(queue, "confirm-after", "primary") ? DESIGN_PASSIVE_ASYNC : DESIGN_PASSIVE_SYNC;
+    if (has_text(queue, "replication", "active") && has_text(queue, "write-to", "first"))
+        return DESIGN_FALLBACK;
     enum design design = 0;
     while (design < DESIGNS && !has_text(queue, "replication", design_names[design]))
         design++;
@@ -99,6 +101,8 @@ static bool key_contradicts(enum design design, const char *key, const struct tr
     bool confirms = g_str_equal(key, "confirm-after");
     bool confirms_early = confirms && (g_strcmp0(value->text, "primary") == 0 || g_strcmp0(value->text, "leader") == 0);
     bool falls_back = g_str_equal(key, "fall-back-after"); /* it switches between the two passive designs */
+    if (g_str_equal(key, "write-to"))
+        return (design == DESIGN_FALLBACK) != (g_strcmp0(value->text, "first") == 0);
     if (design == DESIGN_PASSIVE_ASYNC)
         return falls_back || (confirms && !confirms_early);
     return design == DESIGN_PASSIVE_SYNC && (falls_back || confirms_early || g_str_equal(key, "ship"));

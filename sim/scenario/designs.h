@@ -6,7 +6,15 @@
 
 #include "sim/scenario/yaml/tree.h"
 
-enum design { DESIGN_ACTIVE, DESIGN_PASSIVE_ASYNC, DESIGN_PASSIVE_SYNC, DESIGN_QUORUM, DESIGN_NONE, DESIGNS };
+enum design {
+    DESIGN_ACTIVE,
+    DESIGN_PASSIVE_ASYNC,
+    DESIGN_PASSIVE_SYNC,
+    DESIGN_QUORUM,
+    DESIGN_NONE, /* `--replication all` has only the designs before this one */
+    DESIGN_FALLBACK,
+    DESIGNS,
+};
 extern const char *const design_names[DESIGNS];
 
 struct loading;
@@ -30,7 +38,8 @@ void design_conflicts_report(struct loading *loading, const struct tree_node *ro
  * place. NULL: there is no active queue. */
 struct tree_node *design_defaults_fill(const struct loading *loading, const struct tree_node *root);
 /* The default `confirm-after` of an active queue. */
-const char *active_confirm_after(uint32_t replicas);
+struct scenario_queue;
+const char *active_confirm_after(const struct scenario_queue *queue);
 
 /* ---- design_variants.c ---- */
 

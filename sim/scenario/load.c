@@ -135,6 +135,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     name_read(loading, root);
     load_cluster(loading, root);
     load_zones(loading, root);
+    load_standby(loading, root);
     load_queues(loading, root);
     load_exchanges(loading, root);
     load_dependencies(loading, root);
@@ -146,6 +147,7 @@ static void sections_read(struct loading *loading, const struct tree_node *root)
     load_program(loading, root);
     load_client_zones(loading, root);
     load_faults(loading, root);
+    sites_check(loading, root);
     zone_defaults_note(loading, root);
     load_rate_limit(loading, root);
     load_rules(loading, root);

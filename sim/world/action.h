@@ -54,6 +54,7 @@ enum action_kind {
     ACTION_REPEAT, /* the last `argument` actions repeat for ever. It ends a counterexample, and no part offers it */
     /* Never in a check, where a crash decides this at once: */
     ACTION_DROP, /* connection: one end is gone, and its last frames are lost; keep: as in BREAK */
+    ACTION_PROMOTE, /* node, also in a check; argument: enum promote_command; value: a forced promotion, or 0 */
     ACTION_KINDS,
 };
 

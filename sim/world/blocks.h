@@ -127,6 +127,7 @@ enum budget_item {
     BUDGET_CORRUPTIONS,
     BUDGET_STALLS,
     BUDGET_EXPIRIES, /* of the timers of goals, before their turn */
+    BUDGET_PROMOTIONS,
     BUDGET_ITEMS
 };
 #define BUDGET_NOTHING BUDGET_ITEMS

@@ -1,7 +1,9 @@
 #include "sim/world/event.h"
 
 #include "models/contract/contract.h"
+#include "models/contract/observed_nodes.h"
 #include "models/contract/pipelines.h"
+#include "sim/scenario/sites.h"
 #include "sim/world/guest.h"
 #include "sim/world/part.h"
 #include "sim/world/world.h"
@@ -122,6 +124,15 @@ const struct event_row event_rows[EVENT_KINDS] = {
                         "fencing: the active controller hears a fenced broker, which can lead again"},
     [EVENT_BOOT_WAITS] = {"boot-waits", ABOUT_ACTOR, 0, "reaches no active controller, so its boot waits",
                           "fencing: a restarted broker follows no leader without the active controller"},
+    [EVENT_PROMOTED] = {"promoted", ABOUT_ACTOR, FAULT_NODES, "is promoted by force, with its site",
+                        "two sites: a node is told to take over without waiting for the other site"},
+    [EVENT_SWITCHOVER] = {"switchover", ABOUT_ACTOR, FAULT_NODES, "is told to hand its queues over to the other site",
+                          "two sites: a leader begins a planned switchover"},
+    [EVENT_FAILOVER_DUE] = {"failover-due", ABOUT_ACTOR, 0,
+                            "has reached no leader for promote-after, so its site takes over",
+                            "two sites: the automatic failover begins"},
+    [EVENT_MOVED] = {"moved", ABOUT_ACTOR, 0, "follows the promotion to the site of %p",
+                     "two sites: a client uses the other site now. After a failover, a consumer of a log restarts"},
     [EVENT_SOCKET_FULL] = {"socket-full", ABOUT_ACTOR, 0, "has filled its socket to %p, and waits",
                            "a producer with 'acks: 0' can send no more to a silent leader"},
 
@@ -202,6 +213,10 @@ bool event_of_action(const struct world_shape *shape, const struct action *actio
         *ret = event_new(EVENT_CORRUPTED, action->actor);
         ret->value = action->argument;
         return true;
+    }
+    if (action->kind == ACTION_PROMOTE) {
+        *ret = event_new(action->argument == PROMOTE_BY_FORCE ? EVENT_PROMOTED : EVENT_SWITCHOVER, action->actor);
+        return action->argument != scenario_site_of(shape->scenario, action->actor);
     }
     enum event_kind kind = action->kind == ACTION_NOTICE        ? EVENT_DISCONNECTED
                            : action->kind == ACTION_GIVE_UP     ? EVENT_SUSPECTED
@@ -374,8 +389,7 @@ static uint32_t slot_peer(const struct world_shape *shape, uint32_t actor, uint3
 /* The first attempts of a message in an actively replicated queue go to different nodes. */
 static bool is_sent_to_all(const struct scenario *scenario, const struct observation *seen)
 {
-    return seen->queue < scenario_queue_total(scenario) &&
-           scenario->queues[seen->queue].replication == REPLICATION_ACTIVE;
+    return seen->queue < scenario_queue_total(scenario) && queue_writes_all(&scenario->queues[seen->queue]);
 }
 
 static uint32_t events_of_role(const struct scenario *scenario, struct role_seen *roles, const struct observation *seen,
@@ -394,9 +408,17 @@ static uint32_t events_of_role(const struct scenario *scenario, struct role_seen
     const struct scenario_queue *queue = &scenario->queues[seen->queue];
     bool of_log = scenario_role(scenario, seen->queue) != TOPIC_NONE;
     if (seen->value == ROLE_CANDIDATE && (queue->unclean || scenario_fences_queue(scenario, queue) || of_log))
-        known->claim = seen->position >> seen->actor & 1                                       ? CLAIM_IN_SYNC
-                       : replicas_unpack(queue->replicas, seen->connection) >> seen->actor & 1 ? CLAIM_ELIGIBLE
-                                                                                               : CLAIM_UNCLEAN;
+        known->claim = seen->position >> seen->actor & 1 ? CLAIM_IN_SYNC
+                       : replicas_unpack(queue_all_replicas(queue), seen->connection) >> seen->actor & 1
+                           ? CLAIM_ELIGIBLE
+                           : CLAIM_UNCLEAN;
+    if (seen->value == ROLE_CANDIDATE && scenario_has_standby(scenario)) {
+        node_set site = site_nodes_around(scenario->standby.nodes, seen->actor);
+        if ((role_decode(seen).in_sync & site) == 0)
+            known->claim = CLAIM_PROMOTED;
+        else if (known->claim == CLAIM_PROMOTED)
+            known->claim = CLAIM_IN_SYNC;
+    }
     event.claim = event.kind == EVENT_ELECTED ? known->claim : CLAIM_IN_SYNC;
     if (known->role != seen->value && event.kind != EVENT_KINDS)
         ret[count++] = event;

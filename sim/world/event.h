@@ -107,6 +107,11 @@ enum event_kind {
     EVENT_ATTEMPT_FAILED,
     EVENT_RETRY_WAITS,
     EVENT_RETRY_DUE,
+    /* two sites */
+    EVENT_PROMOTED,
+    EVENT_SWITCHOVER,
+    EVENT_FAILOVER_DUE, /* these two only as HISTORY_CONTROLLED */
+    EVENT_MOVED,
     EVENT_KINDS,
 };
 
@@ -115,7 +120,7 @@ extern const struct event_row event_rows[EVENT_KINDS];
 #define EVENT_NO_QUEUE UINT16_MAX
 
 /* With fencing, and in a log: why a replica could be elected. */
-enum leader_claim { CLAIM_IN_SYNC, CLAIM_ELIGIBLE, CLAIM_UNCLEAN };
+enum leader_claim { CLAIM_IN_SYNC, CLAIM_ELIGIBLE, CLAIM_UNCLEAN, CLAIM_PROMOTED };
 
 struct event {
     int64_t time_ns; /* set by the story */

@@ -42,6 +42,7 @@ enum part_input_kind {
     PART_ACTOR_DEAD_LETTER, /* u.frame */
     PART_ACTOR_ALARM,       /* value: bits of enum alarm */
     PART_ACTOR_SESSIONS,    /* see part_context.verdicts */
+    PART_ACTOR_PROMOTE,     /* flags, value: as in INPUT_PROMOTE */
     /* clears the block and its timers; effects: the disk crashes (the monitor is told instead if this is a client), and
      * the actor's ends of all connections die */
     PART_ACTOR_CRASH,

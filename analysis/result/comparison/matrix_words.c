@@ -279,7 +279,8 @@ char *matrix_designs_words(const struct fault_matrix *matrix)
         [DESIGN_PASSIVE_ASYNC] = "a leader confirms a message, and then copies it",
         [DESIGN_PASSIVE_SYNC] = "a leader confirms a message when all followers have it",
         [DESIGN_QUORUM] = "a leader confirms a message when a majority has it",
-        [DESIGN_NONE] = "one node has the queue"};
+        [DESIGN_NONE] = "one node has the queue",
+        [DESIGN_FALLBACK] = "each message is on one node, and producers move to the next when theirs fails"};
     GString *text = g_string_new(NULL);
     for (enum design design = 0; design < DESIGNS; design++)
         if (field_member(field(matrix->result, "generated.designs"), design_names[design]) != NULL)

@@ -62,8 +62,6 @@ int designs_check(const struct request *request, struct search_wishes wishes);
 
 /* Names a feature of the scenario that a search would ignore; NULL: none. */
 const char *check_unsupported(const struct world_shape *shape);
-/* Whether the run before the check has had all occurrences of a fault. */
-bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault);
 /* Whether a search has no action that stands for this fault. */
 bool lacks_stand_in(const struct scenario_fault *fault);
 /* A fault that no search tests, so that the check can only fail or be unsure; NULL: none. */

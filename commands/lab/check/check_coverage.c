@@ -25,14 +25,6 @@ struct need {
     uint32_t faults; /* of the search; CHECK_IN_ROUNDS: any number */
 };
 
-bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault)
-{
-    if (scenario->check.from != CHECK_FROM_RUN || fault->when.given || fault->random != NULL || fault->kind->ways)
-        return false;
-    int64_t last_ns = fault->recurring ? fault->until_ns : variate_at(&fault->at, UINT64_MAX);
-    return last_ns < scenario->check.from_ns;
-}
-
 /* A zone fault can hit both nodes and clients. The search must then cover both sides in one schedule. */
 static bool hits_side(const struct scenario *scenario, const struct scenario_fault *fault, bool clients)
 {
@@ -64,6 +56,8 @@ static struct need fault_need(const struct world_shape *shape, const struct scen
         return (struct need){"corruptions", bounds->corruptions, cost};
     case STANDS_DISCONNECT:
         return disconnects;
+    case STANDS_PROMOTION:
+        return (struct need){"promotions", bounds->promotions, cost};
     case STANDS_SILENCE:
         return clients || shape->pair_count == 0 ? disconnects : (struct need){"suspicions", bounds->suspicions, cost};
     default:
@@ -159,6 +153,7 @@ static GArray *bounds_lacking(const struct checked *checked, uint32_t count, con
         {"disk-errors", bounds->disk_errors, SAMPLED_DISK_ERRORS},
         {"disconnects", bounds->disconnects, SAMPLED_DISCONNECTS},
         {"suspicions", bounds->suspicions, SAMPLED_SUSPICIONS},
+        {"promotions", bounds->promotions, SAMPLED_PROMOTIONS},
         {"restarts", bounds->restarts, SAMPLED_RESTARTS},
         {"corruptions", bounds->corruptions, SAMPLED_CORRUPTIONS},
     };

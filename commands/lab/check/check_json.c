@@ -30,6 +30,8 @@ static void json_bounds(struct json *json, const struct scenario_check *bounds, 
         json_bound(json, "disk_errors", bounds->disk_errors);
     if (bounds->corruptions > 0)
         json_bound(json, "corruptions", bounds->corruptions);
+    if (bounds->promotions > 0)
+        json_bound(json, "promotions", bounds->promotions);
     json_bound(json, "disconnects", bounds->disconnects);
     json_bound(json, "suspicions", bounds->suspicions);
     json_bound(json, "restarts", bounds->restarts);

@@ -21,6 +21,7 @@ static const struct {
     {BUDGET_DISCONNECTS, "disconnect", "disconnects", offsetof(struct scenario_check, disconnects)},
     {BUDGET_SUSPICIONS, "suspicion", "suspicions", offsetof(struct scenario_check, suspicions)},
     {BUDGET_DISK_ERRORS, "disk-error", "disk-errors", offsetof(struct scenario_check, disk_errors)},
+    {BUDGET_PROMOTIONS, "promotion", "promotions", offsetof(struct scenario_check, promotions)},
     {BUDGET_CORRUPTIONS, "corruption", "corruptions", offsetof(struct scenario_check, corruptions)},
 };
 

@@ -15,7 +15,8 @@ enum sampled_kind {
     SAMPLED_DISK_ERRORS,
     SAMPLED_DISCONNECTS,
     SAMPLED_SUSPICIONS,
-    SAMPLED_FAULTS, /* the sum of the kinds above */
+    SAMPLED_PROMOTIONS, /* only those that the scenario lists count, because a run sends each command to many nodes */
+    SAMPLED_FAULTS,     /* the sum of the kinds above */
     SAMPLED_RESTARTS,
     SAMPLED_CORRUPTIONS,
     SAMPLED_KINDS,

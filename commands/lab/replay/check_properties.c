@@ -80,6 +80,7 @@ const char *expectation_failed_by(const struct scenario *scenario, enum property
 struct property_set properties_without_faults(const struct scenario *scenario)
 {
     struct scenario calm = *scenario;
+    calm.check.promotions = 0;
     calm.check.kills = calm.check.power_offs = calm.check.stops = calm.check.disconnects = calm.check.suspicions = 0;
     calm.check.disk_errors = calm.check.corruptions = 0;
     struct world_shape *shape = shape_new(&calm, SHAPE_CHECK);

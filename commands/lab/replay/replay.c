@@ -64,7 +64,8 @@ static gboolean actions_have_fault(const struct action *actions, guint count)
     for (guint i = 0; i < count; i++)
         if (actions[i].kind == ACTION_CRASH || actions[i].kind == ACTION_BREAK || actions[i].kind == ACTION_GIVE_UP ||
             actions[i].kind == ACTION_SUSPECT || actions[i].kind == ACTION_HANG_UP ||
-            actions[i].kind == ACTION_HAND_OVER || actions[i].kind == ACTION_DISK_ERROR || actions[i].cut != 0)
+            actions[i].kind == ACTION_HAND_OVER || actions[i].kind == ACTION_DISK_ERROR ||
+            actions[i].kind == ACTION_PROMOTE || actions[i].cut != 0)
             return TRUE;
     return FALSE;
 }

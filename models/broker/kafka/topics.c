@@ -97,6 +97,8 @@ void topic_review(struct step *step, uint16_t queue)
     if (topic->term == term)
         return;
     topic_begin(&node->pool, queue_at(node, queue), term, step_ms(step), topic_wall_ms(step));
+    if (!partition && replication_has_failed_over(node, queue)) /* its members restart, so none of them will return */
+        group_end(&node->pool, topic_at(&node->pool, queue));
     topic_want_timer(step, queue);
     work_add(node, WORK_DELIVER, queue);
     if (!partition)

@@ -13,7 +13,9 @@ static void boot_begins(const struct judgement *judgement)
         running |= (node_set)!node_view(oracle, node)->down << node;
     for (uint32_t node = 0; node < oracle->config.nodes; node++)
         if (node == booted || met[node] != 0)
-            met[node] = controllers_agree(oracle, met[node] | running) ? 0 : (met[node] | running);
+            met[node] = controllers_agree(oracle, site_nodes_around(oracle->config.standby, node), met[node] | running)
+                            ? 0
+                            : (met[node] | running);
     timing_mark(judgement, MARK_BOOT_LACKS_CONTROLLERS, met[booted] != 0);
 }
 

@@ -17,7 +17,8 @@ static bool observer_has_majority(const struct judgement *judgement)
 {
     const struct observation *seen = judgement->seen;
     node_set reachable = wire_controllers_decode(seen).reachable;
-    return (reachable >> seen->actor & 1) != 0 && controllers_agree(judgement->oracle, reachable);
+    node_set site = site_nodes_around(judgement->oracle->config.standby, seen->actor);
+    return (reachable >> seen->actor & 1) != 0 && controllers_agree(judgement->oracle, site, reachable);
 }
 
 void controllers_stop_forced(struct judgement *judgement)

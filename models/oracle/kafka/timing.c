@@ -25,7 +25,8 @@ bool set_must_change(const struct judgement *judgement, uint16_t queue)
         if (node_view(oracle, node)->blank || node_view(oracle, node)->refused)
             return false;
     return (judgement->seen->flags & (REVIEW_DISTURBED | REVIEW_BUSY)) == 0 && set->term != 0 &&
-           audit_judges(oracle, queue, PROPERTY_LEADER_RETURNS) && state->damage.unsound == 0;
+           !queue_awaits_site(state) && audit_judges(oracle, queue, PROPERTY_LEADER_RETURNS) &&
+           state->damage.unsound == 0;
 }
 
 /* ---- in-sync sets ---- */
@@ -48,6 +49,9 @@ static void set_role(struct judgement *judgement, struct set_view *set)
         follower_lag_begins(judgement, doubtful);
         *set = (struct set_view){.term = (uint32_t)change.term, .leader = seen->actor, .members = change.in_sync};
         set->operation = doubtful ? operation : 0;
+    } else if (judgement->oracle->config.standby != 0 &&
+               promotion_of_term(change.term) != promotion_of_term(set->term)) {
+        return; /* a promotion waits for no session */
     } else if (change.role == ROLE_CANDIDATE && state->config.fences) {
         fences_contested(judgement);
     } else if (change.role == ROLE_ELECT && state->config.fences && (state->in_sync >> seen->actor & 1)) {
@@ -72,7 +76,8 @@ static void set_observed(struct judgement *judgement)
     if (set->term == 0 || seen->actor != set->leader)
         return;
     if (seen->kind == OBSERVE_PROPOSED && role_decode(seen).term == set->term) {
-        fences_removed(judgement, set->members & ~role_decode(seen).in_sync);
+        if ((seen->flags & PROPOSED_FOR_SWITCHOVER) == 0)
+            fences_removed(judgement, set->members & ~role_decode(seen).in_sync);
         set->members = role_decode(seen).in_sync;
     } else if (seen->kind == OBSERVE_LAGGING) {
         follower_lag_reported(judgement);

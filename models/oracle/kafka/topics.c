@@ -96,7 +96,7 @@ static bool follower_needs_copy(const struct judgement *judgement, uint16_t queu
         return false;
     const struct history_view *histories = history_views(judgement->oracle, queue);
     uint64_t newest = (uint32_t)histories[state->primary].last;
-    node_set awaited = state->in_sync | (state->config.replicas & review_decode(judgement->seen).working);
+    node_set awaited = state->in_sync | (queue_members(state) & review_decode(judgement->seen).working);
     for (node_set left = awaited & ~node_bit(state->primary); left != 0 && newest != 0; left &= left - 1) {
         uint64_t last = (uint32_t)histories[nodes_first(left)].last;
         if (last == 0 || last + judgement->circumstances->broker->operations_max < newest)

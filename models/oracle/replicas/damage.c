@@ -44,7 +44,7 @@ static bool queue_is_exposed(const struct oracle *oracle, const struct queue_sta
         return state->config.replication == REPLICATION_NONE || unsound >= state->config.min_in_sync;
     if (queue_is_quorum(state))
         return 2 * unsound > bits_count(state->config.replicas);
-    return controllers_agree(oracle, state->damage.unsound) || set_is_exposed(state, state->in_sync) ||
+    return controllers_agree(oracle, state->site, state->damage.unsound) || set_is_exposed(state, state->in_sync) ||
            set_is_exposed(state, state->proposed);
 }
 

@@ -70,7 +70,7 @@ static enum move_class fault_class(const struct world_shape *shape, const struct
         return MOVE_PEER_BREAK;
     if (action->kind == ACTION_BREAK || action->kind == ACTION_CRASH)
         return MOVE_CLIENT_BREAK;
-    if (action->kind == ACTION_HAND_OVER || action->kind == ACTION_DISK_ERROR)
+    if (action->kind == ACTION_HAND_OVER || action->kind == ACTION_DISK_ERROR || action->kind == ACTION_PROMOTE)
         return MOVE_OTHER_FAULT;
     return MOVE_SUSPICION;
 }

@@ -30,7 +30,8 @@
     ROW(attempts, attempts, DUE_TIME_LIMIT)                                                                            \
     ROW(dependencies, dependencies, DUE_CALL)                                                                          \
     ROW(recovery, recovery, DUE_RECOVERY)                                                                              \
-    ROW(silent_workers, silent_workers, DUE_SILENT_WORKERS)
+    ROW(silent_workers, silent_workers, DUE_SILENT_WORKERS)                                                            \
+    ROW(sites, sites, DUE_SITES)
 
 #define BEHAVIOUR_KIND(name, state, kind) kind,
 enum { BEHAVIOURS(BEHAVIOUR_KIND) BEHAVIOUR_COUNT }; /* the first kinds of struct due */
@@ -91,7 +92,8 @@ uint64_t behaviours_bytes(const struct world_shape *shape);
 void behaviours_begin(struct simulator *sim, char *states);
 void behaviours_pass(struct simulator *sim, struct state_pass *pass); /* over the states of the active rows */
 bool behaviours_delay(const struct simulator *sim, uint32_t actor);   /* see hooks.delays */
-uint32_t controller_active(const struct simulator *sim); /* with shape.keeps_sessions; NODES_MAX: none is now */
+/* With shape.keeps_sessions: the active controller in the site of this node; NODES_MAX: none is now. */
+uint32_t controller_active(const struct simulator *sim, uint32_t node);
 
 /* Each column of sim->hooks lists the active rows that have this hook, and then NULL. So a hook that no active row has
  * costs one test. */

@@ -11,12 +11,6 @@
 
 #define CONTROLLER_IDENTITY UINT64_C(0x616374697665) /* separates these random numbers from others */
 
-node_set controllers_all(const struct simulator *sim)
-{
-    uint32_t first = sim->scenario->controllers != 0 ? scenario_brokers(sim->scenario) : 0;
-    return nodes_below(sim->shape->node_count) & ~nodes_below(first);
-}
-
 static uint64_t controller_bits(struct simulator *sim)
 {
     return draw_keyed(sim->options.seed, DRAW_DETECTOR, CONTROLLER_IDENTITY, sim->controller->draws++);
@@ -53,9 +47,9 @@ bool nodes_talk(const struct simulator *sim, uint32_t one, uint32_t other)
 }
 
 /* The controllers that run, and reach a majority. */
-static node_set controllers_able(const struct simulator *sim)
+static node_set controllers_able(const struct simulator *sim, enum site site)
 {
-    node_set all = controllers_all(sim), able = 0;
+    node_set all = scenario_site_voters(sim->scenario, site), able = 0;
     for (node_set left = all; left != 0; left &= left - 1) {
         uint32_t one = nodes_first(left), reached = 0;
         for (node_set others = all; others != 0; others &= others - 1)
@@ -67,19 +61,21 @@ static node_set controllers_able(const struct simulator *sim)
 
 static uint64_t controller_bytes(const struct world_shape *shape)
 {
-    return shape->keeps_sessions ? sizeof(struct active_controller) : 0;
+    return shape->keeps_sessions ? site_count(shape->scenario) * sizeof(struct active_controller) : 0;
 }
 
 static void controller_begin(struct simulator *sim)
 {
-    sim->controller->node = controller_choose(sim, controllers_all(sim));
-    sim->controller->since_ns = -suspicion_session_ns(sim->scenario);
-    sim->controller->since_ns -= (int64_t)controller_draw(sim, (uint64_t)suspicion_check_ns(sim->scenario));
+    for (enum site site = SITE_FIRST; site < site_count(sim->scenario); site++) {
+        struct active_controller *active = &sim->controller[site];
+        active->node = controller_choose(sim, scenario_site_voters(sim->scenario, site));
+        active->since_ns = -suspicion_session_ns(sim->scenario);
+        active->since_ns -= (int64_t)controller_draw(sim, (uint64_t)suspicion_check_ns(sim->scenario));
+    }
 }
 
-static void controller_replace(struct simulator *sim, node_set able, bool at_once)
+static void controller_replace(struct simulator *sim, struct active_controller *active, node_set able, bool at_once)
 {
-    struct active_controller *active = sim->controller;
     int64_t takes_ns = controller_draw_ns(sim, sim->scenario->controller_failover_ns);
     if (able == 0 && nodes_talk(sim, active->node, active->node))
         takes_ns = sim->scenario->controller_failover_ns[1]; /* it resigns later than others would replace it */
@@ -90,10 +86,10 @@ static void controller_replace(struct simulator *sim, node_set able, bool at_onc
 }
 
 /* Controllers that regain their majority have been asking for votes all the time, so they elect one at once. */
-void controller_review(struct simulator *sim)
+static void site_controller_review(struct simulator *sim, enum site site)
 {
-    struct active_controller *active = sim->controller;
-    node_set able = controllers_able(sim);
+    struct active_controller *active = &sim->controller[site];
+    node_set able = controllers_able(sim, site);
     bool under_way = sim->now_ns < active->since_ns;
     if (under_way && (able & node_bit(active->former))) {
         active->node = active->former;
@@ -101,16 +97,22 @@ void controller_review(struct simulator *sim)
     } else if (!(able & node_bit(active->node)) && under_way) {
         active->node = controller_choose(sim, able);
     } else if (!(able & node_bit(active->node)) && (able != 0 || active->node != NODES_MAX)) {
-        controller_replace(sim, able, active->node == NODES_MAX);
+        controller_replace(sim, active, able, active->node == NODES_MAX);
     }
+}
+
+void controller_review(struct simulator *sim)
+{
+    for (enum site site = SITE_FIRST; site < site_count(sim->scenario); site++)
+        site_controller_review(sim, site);
 }
 
 /* A controller that stops in good order names its successor (KafkaRaftClient.java: transitionToResigned). */
 void controller_crashed(struct simulator *sim, uint32_t node, bool resigns)
 {
-    struct active_controller *active = sim->controller;
+    struct active_controller *active = controller_of(sim, node);
     if (resigns && node == active->node && sim->now_ns >= active->since_ns)
-        controller_replace(sim, controllers_able(sim), true);
+        controller_replace(sim, active, controllers_able(sim, scenario_site_of(sim->scenario, node)), true);
     controller_review(sim);
     if (active->former == node)
         active->former = NODES_MAX;
@@ -121,14 +123,16 @@ void controller_crashed(struct simulator *sim, uint32_t node, bool resigns)
 /* A controller that was active at its crash resigns at its boot (QuorumState.java: initialize, in 4.1.0). */
 void controller_booted(struct simulator *sim, uint32_t node)
 {
-    struct active_controller *active = sim->controller;
-    if (node == sim->sessions->keeper && active->since_ns > sim->now_ns && (controllers_able(sim) >> node & 1))
+    struct active_controller *active = controller_of(sim, node);
+    if (node == keeper_of(sim, node) && active->since_ns > sim->now_ns &&
+        (controllers_able(sim, scenario_site_of(sim->scenario, node)) >> node & 1))
         active->since_ns = sim->now_ns;
 }
 
-uint32_t controller_active(const struct simulator *sim)
+uint32_t controller_active(const struct simulator *sim, uint32_t node)
 {
-    return sim->now_ns >= sim->controller->since_ns ? sim->controller->node : NODES_MAX;
+    const struct active_controller *active = controller_of(sim, node);
+    return sim->now_ns >= active->since_ns ? active->node : NODES_MAX;
 }
 
 /* ---- reports to the oracle ---- */
@@ -149,8 +153,8 @@ static node_set nodes_untouched(const struct simulator *sim, uint32_t fault)
 /* A stopping broker asks once in each millisecond. */
 static void controller_stop_forced(struct simulator *sim, uint32_t fault, uint32_t node)
 {
-    int64_t changed_ns =
-        sim->totals.disturbed_ns > sim->controller->since_ns ? sim->totals.disturbed_ns : sim->controller->since_ns;
+    int64_t since_ns = controller_of(sim, node)->since_ns;
+    int64_t changed_ns = sim->totals.disturbed_ns > since_ns ? sim->totals.disturbed_ns : since_ns;
     bool calm = sim->now_ns - changed_ns > NS_PER_MS;
     struct observation seen = wire_observation(WIRE_STOP_FORCED, node);
     wire_controllers_encode(&seen, (struct wire_controllers){.reachable = calm ? nodes_untouched(sim, fault) : 0});

@@ -4,14 +4,14 @@
 #define CRASHQ_RUN_KAFKA_H
 
 #include "models/contract/sessions.h"
-#include "sim/run/simulator_state.h"
+#include "sim/run/sites/sites.h"
 
-struct active_controller {
-    int64_t since_ns;   /* it takes over at this time, which can lie ahead, or before the run */
-    int64_t earlier_ns; /* ... and `former` did at this one */
-    uint32_t draws;
-    uint16_t node;   /* NODES_MAX: no controller reaches a majority */
-    uint16_t former; /* it stays active if it returns before `since_ns`; NODES_MAX: it has crashed */
+struct active_controller { /* by site */
+    int64_t since_ns;      /* it takes over at this time, which can lie ahead, or before the run */
+    int64_t earlier_ns;    /* ... and `former` did at this one */
+    uint32_t draws;        /* only in the first site */
+    uint16_t node;         /* NODES_MAX: no controller reaches a majority */
+    uint16_t former;       /* it stays active if it returns before `since_ns`; NODES_MAX: it has crashed */
 };
 
 struct session_slot {  /* of a broker */
@@ -26,13 +26,13 @@ struct session_slot {  /* of a broker */
 
 struct sessions {
     struct session_slot of[NODES_MAX];
-    int64_t since_ns;        /* `keeper` has had them since this time */
+    int64_t since_ns[SITES]; /* `keeper` has had them since this time */
     uint8_t rank[NODES_MAX]; /* see struct session_verdicts */
     bool overlapped;         /* two brokers have been away at once, so the order can decide an election */
     event_handle review;
     node_set told_fenced, told_unregistered; /* to the controllers */
     struct session_verdicts given;           /* with the present ACTION_SESSIONS */
-    uint16_t keeper;                         /* the controller that is active, or was the last to be */
+    uint16_t keeper[SITES];                  /* the controller that is active, or was the last to be */
     /* a bit per node */
     node_set absent;  /* its process is down, or has not recovered yet */
     node_set booting; /* ... but it runs, so it takes part in the election of the active controller */
@@ -41,7 +41,6 @@ struct sessions {
 };
 
 /* controller.c */
-node_set controllers_all(const struct simulator *sim);
 /* Whether both nodes run, and packets pass between them. */
 bool processes_talk(const struct simulator *sim, uint32_t one, uint32_t other);
 bool nodes_talk(const struct simulator *sim, uint32_t one, uint32_t other); /* ... and both have recovered */
@@ -50,6 +49,22 @@ int64_t controller_draw_ns(struct simulator *sim, const int64_t range_ns[2]);
 void controller_review(struct simulator *sim); /* a fault has begun or ended, or a node has booted */
 void controller_crashed(struct simulator *sim, uint32_t node, bool resigns); /* any node, which is `absent` by now */
 void controller_booted(struct simulator *sim, uint32_t node);                /* any node */
+
+/* The number of sites. Each has its own controllers, which know only its brokers. */
+static inline uint32_t site_count(const struct scenario *scenario)
+{
+    return scenario_has_standby(scenario) ? SITES : 1;
+}
+
+static inline struct active_controller *controller_of(const struct simulator *sim, uint32_t node)
+{
+    return &sim->controller[scenario_site_of(sim->scenario, node)];
+}
+
+static inline uint16_t keeper_of(const struct simulator *sim, uint32_t node)
+{
+    return sim->sessions->keeper[scenario_site_of(sim->scenario, node)];
+}
 
 /* sessions.c: whether a fault cuts the link between two nodes, and `cut_ns` follows it. */
 bool sessions_see_cut(const struct simulator *sim, const struct fault_target *target);

@@ -41,7 +41,7 @@ static int64_t session_from(const struct simulator *sim, int64_t heard_ns)
 /* Whether no connection carries the heartbeats of this broker. */
 static bool is_heard_directly(const struct simulator *sim, uint32_t node)
 {
-    return node == sim->sessions->keeper || sim->shape->pair_count == 0;
+    return node == keeper_of(sim, node) || sim->shape->pair_count == 0;
 }
 
 static void review_at(struct simulator *sim, int64_t time_ns)
@@ -58,8 +58,10 @@ static uint64_t sessions_bytes(const struct world_shape *shape)
 
 static void sessions_begin(struct simulator *sim)
 {
-    sim->sessions->keeper = sim->controller->node;
-    sim->sessions->since_ns = sim->controller->since_ns;
+    for (enum site site = SITE_FIRST; site < site_count(sim->scenario); site++) {
+        sim->sessions->keeper[site] = sim->controller[site].node;
+        sim->sessions->since_ns[site] = sim->controller[site].since_ns;
+    }
     for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++)
         sim->sessions->of[node].ends_ns = session_from(sim, 0);
     review_at(sim, session_from(sim, 0));
@@ -69,13 +71,14 @@ static void sessions_begin(struct simulator *sim)
 
 static void verdicts_send(struct simulator *sim, node_set controllers)
 {
-    for (node_set left = controllers & controllers_all(sim); left != 0; left &= left - 1)
+    controllers &= scenario_site_voters(sim->scenario, SITE_FIRST) | scenario_site_voters(sim->scenario, SITE_STANDBY);
+    for (node_set left = controllers; left != 0; left &= left - 1)
         apply_at(sim, sim->now_ns, nodes_first(left), ACTION_SESSIONS);
 }
 
-static void session_record(struct simulator *sim, enum event_kind kind, uint32_t broker)
+static void session_record(struct simulator *sim, enum event_kind kind, uint32_t controller, uint32_t broker)
 {
-    struct event event = event_new(kind, sim->sessions->keeper);
+    struct event event = event_new(kind, controller);
     event.peer = broker;
     simulator_record(sim, &(struct history_event){.kind = HISTORY_CONTROLLED, .told = &event});
 }
@@ -111,7 +114,8 @@ static void sessions_notify(struct simulator *sim)
         order_extend(sim);
     for (node_set left = sim->sessions->told_fenced ^ sim->sessions->fenced; left != 0; left &= left - 1) {
         uint32_t node = nodes_first(left);
-        session_record(sim, sim->sessions->fenced >> node & 1 ? EVENT_FENCED : EVENT_ADMITTED, node);
+        session_record(sim, sim->sessions->fenced >> node & 1 ? EVENT_FENCED : EVENT_ADMITTED, keeper_of(sim, node),
+                       node);
     }
     if (sim->sessions->told_fenced != sim->sessions->fenced ||
         sim->sessions->told_unregistered != sim->sessions->unregistered)
@@ -124,7 +128,9 @@ static void sessions_notify(struct simulator *sim)
 static void verdicts_give(struct simulator *sim, struct action *action)
 {
     struct sessions *sessions = sim->sessions;
-    sessions->given = (struct session_verdicts){.fenced = sessions->fenced, .unregistered = sessions->unregistered};
+    node_set site = site_nodes_around(sim->scenario->standby.nodes, action->actor);
+    sessions->given =
+        (struct session_verdicts){.fenced = sessions->fenced & site, .unregistered = sessions->unregistered & site};
     if (sessions->overlapped)
         memcpy(sessions->given.rank, sessions->rank, sizeof sessions->rank);
     world_use_verdicts(sim->world, &sessions->given);
@@ -139,7 +145,7 @@ static void verdicts_give(struct simulator *sim, struct action *action)
 
 static bool boot_may_end(const struct simulator *sim, uint32_t node)
 {
-    uint32_t active = controller_active(sim);
+    uint32_t active = controller_active(sim, node);
     return active != NODES_MAX && processes_talk(sim, node, active);
 }
 
@@ -156,10 +162,10 @@ static void boots_review(struct simulator *sim)
 static void process_booted(struct simulator *sim, uint32_t node)
 {
     struct due report = {.kind = DUE_RETURNED, .actor = (uint16_t)node};
-    bool was_active = node == sim->sessions->keeper;
+    bool was_active = node == keeper_of(sim, node);
     controller_booted(sim, node);
     sessions_check(sim);
-    report.argument = controller_active(sim) != NODES_MAX;
+    report.argument = controller_active(sim, node) != NODES_MAX;
     for (uint32_t other = 0; other < sim->shape->node_count; other++)
         report.value |= (node_set)processes_talk(sim, node, other) << other;
     if (was_active)
@@ -183,20 +189,23 @@ static bool sessions_boot_waits(struct simulator *sim, uint32_t node)
 
 /* ---- reviews ---- */
 
-static void sessions_begin_anew(struct simulator *sim, uint32_t active)
+static void sessions_begin_anew(struct simulator *sim, enum site site)
 {
     struct sessions *sessions = sim->sessions;
-    sessions->keeper = (uint16_t)active;
-    sessions->since_ns = sim->controller->since_ns;
-    session_record(sim, EVENT_CONTROLS, UINT32_MAX);
-    for (uint32_t node = 0; node < scenario_brokers(sim->scenario); node++)
+    sessions->keeper[site] = sim->controller[site].node;
+    sessions->since_ns[site] = sim->controller[site].since_ns;
+    session_record(sim, EVENT_CONTROLS, sessions->keeper[site], UINT32_MAX);
+    for (node_set left = scenario_site_brokers(sim->scenario, site); left != 0; left &= left - 1) {
+        uint32_t node = nodes_first(left);
         sessions->of[node].ends_ns = sessions->fenced >> node & 1 ? 0 : session_from(sim, sim->now_ns);
+    }
 }
 
 /* QuorumController.java: maybeFenceStaleBroker */
-static int64_t noticed_ns(const struct simulator *sim, int64_t ends_ns)
+static int64_t noticed_ns(const struct simulator *sim, uint32_t node, int64_t ends_ns)
 {
-    int64_t since_ns = sim->sessions->since_ns, check_ns = suspicion_check_ns(sim->scenario);
+    int64_t since_ns = sim->sessions->since_ns[scenario_site_of(sim->scenario, node)];
+    int64_t check_ns = suspicion_check_ns(sim->scenario);
     if (check_ns == 0 || ends_ns <= since_ns || ends_ns == NS_NEVER)
         return ends_ns;
     return ns_later(ends_ns, check_ns - 1 - (ends_ns - since_ns - 1) % check_ns);
@@ -206,7 +215,7 @@ static int64_t noticed_ns(const struct simulator *sim, int64_t ends_ns)
 static void session_register(struct simulator *sim, uint32_t node)
 {
     struct session_slot *session = &sim->sessions->of[node];
-    if (session->asks_ns > sim->now_ns || !nodes_talk(sim, node, sim->sessions->keeper))
+    if (session->asks_ns > sim->now_ns || !nodes_talk(sim, node, keeper_of(sim, node)))
         return;
     session->asks_ns = ns_later(sim->now_ns, sim->scenario->detector.interval_ns);
     if (session->ends_ns > sim->now_ns)
@@ -224,11 +233,11 @@ static int64_t session_review(struct simulator *sim, uint32_t node)
     session->beats_ns = beats ? 0 : session->beats_ns;
     if (sessions_refuse(sim, node))
         session_register(sim, node);
-    else if (is_heard_directly(sim, node) || (beats && nodes_talk(sim, node, sessions->keeper)))
+    else if (is_heard_directly(sim, node) || (beats && nodes_talk(sim, node, keeper_of(sim, node))))
         session->ends_ns = session_from(sim, sim->now_ns);
     if (session->ends_ns > sim->now_ns && !((sessions->unregistered | sessions->leaving) >> node & 1))
         sessions->fenced &= ~node_bit(node);
-    int64_t fenced_ns = noticed_ns(sim, session->ends_ns);
+    int64_t fenced_ns = noticed_ns(sim, node, session->ends_ns);
     if (fenced_ns <= sim->now_ns)
         sessions->fenced |= node_bit(node);
     int64_t due_ns = sessions->fenced >> node & 1 ? NS_NEVER : fenced_ns;
@@ -237,16 +246,30 @@ static int64_t session_review(struct simulator *sim, uint32_t node)
     return asks && session->asks_ns < due_ns ? session->asks_ns : due_ns;
 }
 
+/* Returns when it is due again. */
+static int64_t site_sessions_review(struct simulator *sim, enum site site)
+{
+    const struct active_controller *active = &sim->controller[site];
+    if (active->since_ns > sim->now_ns)
+        return active->since_ns;
+    if (active->node == NODES_MAX)
+        return NS_NEVER;
+    if (active->node != sim->sessions->keeper[site] || active->since_ns != sim->sessions->since_ns[site])
+        sessions_begin_anew(sim, site);
+    int64_t due_ns = NS_NEVER;
+    for (node_set left = scenario_site_brokers(sim->scenario, site); left != 0; left &= left - 1) {
+        int64_t own_ns = session_review(sim, nodes_first(left));
+        due_ns = own_ns < due_ns ? own_ns : due_ns;
+    }
+    return due_ns;
+}
+
 static void sessions_check(struct simulator *sim)
 {
     controller_review(sim);
-    uint32_t active = controller_active(sim);
-    int64_t due_ns = sim->controller->since_ns > sim->now_ns ? sim->controller->since_ns : NS_NEVER;
-    if (active != NODES_MAX &&
-        (active != sim->sessions->keeper || sim->controller->since_ns != sim->sessions->since_ns))
-        sessions_begin_anew(sim, active);
-    for (uint32_t node = 0; active != NODES_MAX && node < scenario_brokers(sim->scenario); node++) {
-        int64_t own_ns = session_review(sim, node);
+    int64_t due_ns = NS_NEVER;
+    for (enum site site = SITE_FIRST; site < site_count(sim->scenario); site++) {
+        int64_t own_ns = site_sessions_review(sim, site);
         due_ns = own_ns < due_ns ? own_ns : due_ns;
     }
     review_at(sim, due_ns);
@@ -313,7 +336,7 @@ static void sessions_fault(struct simulator *sim, const struct fault_target *tar
     for (unsigned end = 0; end < 2 && sessions_see_cut(sim, target); end++) {
         uint32_t node = ends[end], peer = ends[1 - end];
         int64_t *cut_ns = &sim->sessions->of[node].cut_ns[peer];
-        if (!begins && *cut_ns != 0 && sim->scenario->linux_tcp && peer == sim->sessions->keeper)
+        if (!begins && *cut_ns != 0 && sim->scenario->linux_tcp && peer == keeper_of(sim, node))
             link_healed(sim, node, *cut_ns - 1);
         *cut_ns = !begins ? 0 : *cut_ns != 0 ? *cut_ns : 1 + sim->now_ns;
     }
@@ -327,7 +350,7 @@ static void sessions_fault(struct simulator *sim, const struct fault_target *tar
 
 static void sessions_heard(struct simulator *sim, uint32_t node, uint32_t peer, int64_t deadline_ns)
 {
-    if (node != sim->sessions->keeper || peer >= scenario_brokers(sim->scenario) || sessions_refuse(sim, peer))
+    if (node != keeper_of(sim, peer) || peer >= scenario_brokers(sim->scenario) || sessions_refuse(sim, peer))
         return;
     sim->sessions->of[peer].ends_ns = deadline_ns;
     if (sim->sessions->fenced >> peer & 1)
@@ -379,7 +402,7 @@ static int64_t sessions_leave(struct simulator *sim, uint32_t node)
 {
     if (node >= scenario_brokers(sim->scenario) || sessions_refuse(sim, node))
         return 0;
-    if (controller_active(sim) == NODES_MAX || !nodes_talk(sim, node, controller_active(sim)))
+    if (controller_active(sim, node) == NODES_MAX || !nodes_talk(sim, node, controller_active(sim, node)))
         return NS_NEVER;
     int64_t lag_ns = controller_draw_ns(sim, sim->scenario->handover_lag_ns);
     for (uint32_t slot = 0; slot < shape_slots(sim->shape, node); slot++) {
@@ -441,7 +464,7 @@ static bool sessions_delay(const struct simulator *sim, uint32_t actor)
 /* A closed connection does not end a session, but the other brokers notice it. */
 static bool sessions_notice_kill(const struct simulator *sim, uint32_t node)
 {
-    return node != sim->sessions->keeper;
+    return node != keeper_of(sim, node);
 }
 
 /* ---- timers of the brokers ---- */
@@ -452,7 +475,7 @@ static int64_t sessions_patience_ns(const struct simulator *sim, uint32_t connec
     const struct detector_config *detector = &sim->scenario->detector;
     for (unsigned end = 0; end < 2; end++) {
         uint32_t node = shape_actor_at(sim->shape, connection, end);
-        if (node == sim->controller->node || node >= scenario_brokers(sim->scenario))
+        if (node == controller_of(sim, node)->node || node >= scenario_brokers(sim->scenario))
             return 0;
     }
     int64_t left_ns = sim->scenario->replica_timeout_ns - detector->alpha_ns - overdue_ns;

@@ -3,6 +3,7 @@
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
 #include "sim/scenario/keys/keys.h"
+#include "sim/scenario/sites.h"
 
 static const struct key rolling_restart_keys[] = {
     {IN_FAULT, "rolling-restart", KEY_OWN,
@@ -52,7 +53,10 @@ static bool replicas_are_present(const struct simulator *sim, uint16_t queue)
 {
     const struct scenario_queue *scenario = &sim->scenario->queues[queue];
     uint32_t leader = world_primary(sim->world, queue);
-    return leader != UINT32_MAX && world_queue(sim->world, leader, queue).in_sync == scenario->replicas &&
+    if (leader == UINT32_MAX)
+        return false;
+    node_set replicas = queue_site_replicas(scenario, scenario_site_of(sim->scenario, leader));
+    return world_queue(sim->world, leader, queue).in_sync == replicas &&
            (scenario->confirm_after != CONFIRM_AFTER_MAJORITY || followers_have(sim, queue, leader, 0));
 }
 

@@ -6,6 +6,7 @@
 #include "models/base/units.h"
 #include "sim/run/faults.h"
 #include "sim/run/faults/kinds.h"
+#include "sim/scenario/sites.h"
 #include "sim/scenario/keys/keys.h"
 
 #define STOP_POLL_NS NS_PER_MS
@@ -37,7 +38,7 @@ static bool stop_must_wait(const struct simulator *sim, uint32_t node)
         return world_client_stays(sim->world, node);
     for (uint32_t queue = 0; queue < scenario_queue_total(sim->scenario); queue++) {
         const struct scenario_queue *scenario = &sim->scenario->queues[queue];
-        if (scenario->replication != REPLICATION_PASSIVE || (scenario->replicas >> node & 1) == 0 ||
+        if (scenario->replication != REPLICATION_PASSIVE || (queue_all_replicas(scenario) >> node & 1) == 0 ||
             sim->shape->queue[queue].undeclared)
             continue;
         uint32_t leader = world_primary(sim->world, (uint16_t)queue);

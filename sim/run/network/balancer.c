@@ -2,7 +2,7 @@
  * periodically, and gives each new connection to a random healthy one (balancer.h). */
 #include "sim/run/network/balancer.h"
 
-#include "sim/run/simulator_state.h"
+#include "sim/run/sites/sites.h"
 
 enum check_phase { CHECK_BEGINS, CHECK_TIMES_OUT };
 
@@ -79,9 +79,9 @@ void balancer_check(struct simulator *sim, const struct due *due)
 
 uint64_t balancer_choose(struct simulator *sim, uint32_t actor)
 {
-    node_set nodes = sim->balancer.healthy;
     if (!is_behind(sim, actor))
         return 0;
+    node_set nodes = sim->balancer.healthy & (sim->sites != NULL ? sites_client_brokers(sim, actor) : UINT64_MAX);
     return nodes == 0 ? client_no_node(sim->shape->node_count)
                       : 1 + node_pick(nodes, host_slot_draw(sim, actor, DRAW_TIMER));
 }

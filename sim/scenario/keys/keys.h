@@ -21,6 +21,7 @@ enum key_place {
     IN_DETECTOR,
     IN_CLIENT_DETECTOR,
     IN_BALANCER,
+    IN_STANDBY,
     IN_NETWORK,
     IN_QUEUE,
     IN_FSYNC,

@@ -25,7 +25,7 @@ static const struct scale_rule rules[] = {
     {IN_DRAIN, "for heal", .action = SCALE_KEEP},
     {IN_MEASURES, "window threshold deadline min-outage", .action = SCALE_KEEP},
 
-    {IN_CLUSTER, "nodes zones boot-time disk detector client-detector balancer alarm-check fencing controllers "
+    {IN_CLUSTER, "nodes zones standby boot-time disk detector client-detector balancer alarm-check fencing controllers "
                  "offset-replicas offset-min-in-sync replica-timeout stop-keeps-session elect-last-fenced "
                  "session-checks controller-failover handover-lag serial-requests partition-handling minority routing "
                  "keep-clients first-publish-blocks tcp-ack-delay tcp notice-kills placement verify sizes",
@@ -44,6 +44,7 @@ static const struct scale_rule rules[] = {
     {IN_DETECTOR, DETECTOR " mistake-rate margin action", .action = SCALE_KEEP},
     {IN_CLIENT_DETECTOR, DETECTOR, .action = SCALE_KEEP},
     {IN_BALANCER, "probe interval fall rise on-down", .action = SCALE_KEEP},
+    {IN_STANDBY, "zone delay offsets promote-after", .action = SCALE_KEEP},
     {IN_NETWORK, "latency between-zones", .action = SCALE_KEEP},
     {IN_NETWORK, "bandwidth", .action = SCALE_DIVIDE},
     {IN_NETWORK, "loss", SCALE_REJECT, .reason = SLOW_REPAIR},
@@ -53,6 +54,7 @@ static const struct scale_rule rules[] = {
                "fsync-for fsync-below ack-buffer missed-deliveries dispatch consumer-type delivery-limit lag-timeout "
                "counted-requeues ttl overflow consumer-timeout on-timeout timeout-check counted-timeouts "
                "counted-lost-nodes disconnected-timeout priorities memory-per-message", .action = SCALE_KEEP},
+    {IN_QUEUE, "zone nodes write-to", .action = SCALE_KEEP},
     {IN_QUEUE, "partitions", SCALE_PARTS, .conditions = IF_SMALLER_QUEUES | IF_LOG},
     {IN_QUEUE, "max-length max-bytes", SCALE_DIVIDE, .conditions = IF_SMALLER_QUEUES | IF_NO_LOG},
     {IN_QUEUE, "dead-letter", SCALE_REJECT, IF_FEWER_QUEUES, .reason = JOINS_QUEUES},
@@ -102,7 +104,7 @@ static const struct scale_rule rules[] = {
     {IN_FAULT, "name at every when after from until for restart alarm chaos clock-drift clock-jump by corrupt damage "
                "record file cut degrade latency disconnect seen-by disk-error fails failures full-disk isolate kill "
                "disk in-flight overload factor partition pause power-off rolling-restart how gap wait slow-cpu "
-               "slow-disk stall stop grace overlap unbind delay of", .action = SCALE_KEEP},
+               "slow-disk stall stop grace overlap unbind delay of promote force", .action = SCALE_KEEP},
     {IN_FAULT, "loss packet-loss", SCALE_REJECT, .reason = SLOW_REPAIR},
     {IN_WHEN, "event of times", .action = SCALE_KEEP},
     {IN_WHEN, "nth", SCALE_REJECT, .reason = "a smaller system reaches this number of events at another time"},

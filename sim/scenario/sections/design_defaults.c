@@ -9,9 +9,10 @@
 
 enum { JOBS_PER_CLAIM = 20 };
 
-const char *active_confirm_after(uint32_t replicas)
+const char *active_confirm_after(const struct scenario_queue *queue)
 {
-    return replicas == 2 ? "one" : "majority"; /* a majority of two would tolerate no failure */
+    /* A majority of two would tolerate no failure. */
+    return queue->writes_one || bits_count(queue->replicas) == 2 ? "one" : "majority";
 }
 
 /* An invalid number gives the default, and the loader reports it later. */
@@ -117,7 +118,8 @@ static GHashTable *active_groups_count(const struct tree_node *root)
         const char *name = stored_tree_text(consumer, "queue");
         const struct tree_node *queue = tree_get(tree_get(root, "queues"), name);
         guint before = GPOINTER_TO_UINT(g_hash_table_lookup(groups, name));
-        if (g_str_equal(stored_tree_text(queue, "replication"), design_names[DESIGN_ACTIVE]))
+        if (g_str_equal(stored_tree_text(queue, "replication"), design_names[DESIGN_ACTIVE]) &&
+            !g_str_equal(stored_tree_text(queue, "write-to"), "first"))
             g_hash_table_insert(groups, (char *)name, GUINT_TO_POINTER(before + 1));
     }
     return groups;

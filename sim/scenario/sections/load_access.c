@@ -75,6 +75,8 @@ uint32_t access_read(struct loading *loading, const struct tree_node *group, uin
     uint32_t usual = scenario_forwards(scenario, queue) ? SCENARIO_ANY_NODE : 0;
     access->has_detector = tree_get(group, "heartbeat-timeout") != NULL;
     access->detector.kind = DETECTOR_HEARTBEAT;
+    if (queue < scenario->queue_count && scenario->queues[queue].writes_one)
+        usual = scenario->queues[queue].first;
     if (value == NULL)
         return usual;
     bool only = value->kind == TREE_LIST ? list_read(loading, value, access) : text_read(loading, value, access);

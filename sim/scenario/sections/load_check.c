@@ -94,6 +94,29 @@ static void disk_bounds_read(struct loading *loading, const struct tree_node *ma
         damage_check(loading, corruptions->at);
 }
 
+/* By default, a check has the promotions that the scenario lists after its start, or one automatic failover. */
+static void promotions_read(struct loading *loading, const struct tree_node *given, struct scenario_check *check)
+{
+    const struct scenario *scenario = loading->scenario;
+    if (given != NULL && check->promotions > 0 && scenario->standby.nodes == 0)
+        problem_add(&loading->problems, given->at, "'promotions' needs a second site: add 'cluster.standby'");
+    if (given != NULL || scenario->standby.nodes == 0)
+        return;
+    for (const struct scenario_fault *fault = scenario->faults; fault < scenario->faults + scenario->fault_count;
+         fault++)
+        if (fault->kind != NULL && fault->kind->checked == STANDS_PROMOTION && !fault_precedes_check(scenario, fault))
+            check->promotions++;
+    check->promotions = MAX(check->promotions, scenario->standby.promote_ns != 0);
+}
+
+bool fault_precedes_check(const struct scenario *scenario, const struct scenario_fault *fault)
+{
+    if (scenario->check.from != CHECK_FROM_RUN || fault->when.given || fault->random != NULL || fault->kind->ways)
+        return false;
+    int64_t last_ns = fault->recurring ? fault->until_ns : variate_at(&fault->at, UINT64_MAX);
+    return last_ns < scenario->check.from_ns;
+}
+
 static const char *const fate_measures[PROPERTY_FATES_END] = {
     [PROPERTY_NONE_LOST] = "lost_total", [PROPERTY_NONE_LOST_BY_RULE] = "lost_by_rule",
     [PROPERTY_NONE_VANISHED] = "lost",   [PROPERTY_NONE_DROPPED] = "dropped",
@@ -178,9 +201,10 @@ void load_check(struct loading *loading, const struct tree_node *root)
         problem_add(&loading->problems, ticks->at,
                     "'ticks' needs a single cluster.detector that closes after 2 misses; use 'suspicions' for others");
     disk_bounds_read(loading, map, check);
+    promotions_read(loading, map != NULL ? tree_get(map, "promotions") : NULL, check);
     if (check->faults != 0)
         return;
     /* The scenario then promises as much as without faults. */
     check->kills = check->power_offs = check->stops = check->disconnects = check->suspicions = 0;
-    check->disk_errors = check->corruptions = 0;
+    check->disk_errors = check->corruptions = check->promotions = 0;
 }

@@ -17,6 +17,12 @@ void zone_defaults_note(struct loading *loading, const struct tree_node *root);
 uint32_t zone_find(const struct scenario *scenario, const char *name);
 uint32_t zone_named(struct loading *loading, const char *name, struct place at);
 
+/* load_sites.c */
+void load_standby(struct loading *loading, const struct tree_node *root); /* after the zones */
+void sites_check(struct loading *loading, const struct tree_node *root);  /* after the faults */
+
+/* placement.c: sets `hosts`. Returns the first node that `nodes` lists; UINT32_MAX: none. */
+uint32_t queue_hosts_read(struct loading *loading, const struct tree_node *map, struct scenario_queue *queue);
 /* placement.c: puts the queue's first leader `steps` brokers after the node `from`, and chooses its replicas. */
 void queue_place(const struct scenario *scenario, struct scenario_queue *queue, uint32_t from, uint32_t steps,
                  uint32_t replicas);

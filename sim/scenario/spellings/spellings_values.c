@@ -7,13 +7,14 @@
 #define NUMBER "[0-9]+(\\.[0-9]+)?"
 #define PER_SECOND "([a-z <=>]*" NUMBER ")/s"
 
-/* The rows of `passive-sync` and `passive-async` define these designs, also for --replication (designs.h). */
+/* The rows of `passive-sync`, `passive-async` and `fallback` define these designs, also for --replication. */
 const struct value_spelling value_spellings[] = {
     {IN_CLUSTER, "partition-handling", "pause_minority", .standard = "pause-minority"},
     {IN_QUEUE, "replication", "raft", .standard = "quorum"},
     {IN_QUEUE, "replication", "classic", .standard = "none"},
     {IN_QUEUE, "replication", "passive-sync|mirrored", "passive", .implies = {"confirm-after", "all"}},
     {IN_QUEUE, "replication", "passive-async", "passive", .implies = {"confirm-after", "primary"}},
+    {IN_QUEUE, "replication", "fallback", "active", .implies = {"write-to", "first"}},
     {IN_QUEUE, "confirm-after", "leader", .standard = "primary"},
     {IN_QUEUE, "dispatch", "round_robin", .standard = "round-robin"},
     {IN_QUEUE, "dispatch", "least_loaded", .standard = "least-loaded"},

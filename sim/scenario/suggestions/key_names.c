@@ -87,6 +87,7 @@ const char *key_place_name(enum key_place place)
         [IN_BATCH] = "producers.NAME.batch",
         [IN_RECONNECT] = "consumers.NAME.retry",
         [IN_BALANCER] = "cluster.balancer",
+        [IN_STANDBY] = "cluster.standby",
         [IN_AUTOSCALE] = "consumers.NAME.autoscale",
         [IN_SCALE_UP] = "consumers.NAME.autoscale.scale-up",
         [IN_JOB] = "producers.NAME.job",

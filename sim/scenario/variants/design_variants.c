@@ -101,7 +101,7 @@ static GArray *designs_parse(const struct generator *generator, const char *list
         else
             problem_add(&generator->loading->problems, (struct place){0},
                         "--replication: there is no design '%s': write all, or some of active, passive-async, "
-                        "passive-sync, quorum and none",
+                        "passive-sync, quorum, fallback and none",
                         shown);
     }
     return chosen;
@@ -189,8 +189,8 @@ static void defaults_add(const struct generator *generator, struct tree_node *sh
         struct tree_node *queue = tree_open(tree_open(shown, "queues"), tree_name_at(queues, i));
         uint32_t replicas = bits_count(scenario->queues[i].replicas);
         g_autofree char *count = g_strdup_printf("%u", replicas);
-        if (!tree_get(queue, "confirm-after"))
-            text_put(queue, "confirm-after", active_confirm_after(replicas));
+        if (!tree_get(queue, "confirm-after") && !scenario->queues[i].writes_one)
+            text_put(queue, "confirm-after", active_confirm_after(&scenario->queues[i]));
         if (replicas < scenario_brokers(scenario))
             text_put(queue, "replicas", count);
     }

@@ -14,6 +14,7 @@
     ROW(DISK_ERROR,  "disk-error",  DISK,     IMAGE, NONE,     UP,   ACTOR_DISK_ERROR,       DISK_ERRORS, FAULT)      \
     ROW(CORRUPT,     "corrupt",     DISK,     DAMAGE, NONE,    OFF,  ACTOR_CORRUPT,          CORRUPTIONS, ANY_TIME)   \
     ROW(HAND_OVER,   "hand-over",   ACTOR,    NONE,  ACTOR,    UP,   ACTOR_HAND_OVER,        STOPS,       FAULT)      \
+    ROW(PROMOTE,     "promote",     ACTOR,    SITE,  ACTOR,    UP,   ACTOR_PROMOTE,          PROMOTIONS,  FAULT)      \
     ROW(TIMER,       "timer",       ACTOR,    TIMER, ACTOR,    NONE, ACTOR_TIMER,            TIMEOUTS,    TIMER)      \
     ROW(ACCEPT,      "accept",      OPENING,  NONE,  ACCEPTOR, UP,   CONNECTION_ACCEPT,      NOTHING,     MESSAGE)    \
     ROW(REFUSE,      "refuse",      OPENING,  NONE,  OPENER,   DOWN, CONNECTION_REFUSE,      NOTHING,     MESSAGE)    \

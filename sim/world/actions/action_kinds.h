@@ -23,6 +23,7 @@ enum action_values {
     VALUES_NONE,
     VALUES_TIMER, /* argument, value */
     VALUES_KEEP,  /* keep */
+    VALUES_SITE,  /* argument, value */
     VALUES_CRASH, /* power, torn, kept, argument */
     VALUES_IMAGE,  /* torn, kept */
     VALUES_DAMAGE, /* argument, kept, value */

@@ -8,6 +8,7 @@
  *   accept n2 -> n1            deliver n1 -> n2            give-up n1 -> n2           break n2 - n1 keep 0 1
  *   beat n1 -> n2              heartbeat n1 -> n2          look n2 -> n1
  *   stall worker.1 -> n1       resume worker.1 -> n1       repeat 3
+ *   promote n1 standby         promote n4 first-site       promote n4 force           promote n4 force 3
  *   disk-error n1 kept 1 torn short                        corrupt n1 bit 32 back 2   corrupt n1 block   corrupt n1 end
  *
  * An arrow points from the sender to the receiver of a frame, of an opening or of the notice that a connection is gone.
@@ -19,11 +20,14 @@
  * step; a disk image may follow (" cut 3 power kept 1 torn zeroed"). " picks 1 0" lists the choices made inside the
  * step. " back 2" counts the synced records behind the damaged one. Numbers that are left out are 0. */
 #include "models/base/check.h"
+#include "models/contract/sites.h"
 #include "sim/world/actions/action_kinds.h"
 #include "sim/world/text.h"
 
 static const char *const torn_words[] = {[TORN_SHORT] = "short", [TORN_ZEROED] = "zeroed"};
 static const char *const damage_words[] = {[DAMAGE_BIT] = "bit", [DAMAGE_BLOCK] = "block", [DAMAGE_END] = "end"};
+static const char *const promote_words[] = {
+    [PROMOTE_FIRST_SITE] = "first-site", [PROMOTE_STANDBY] = "standby", [PROMOTE_BY_FORCE] = "force"};
 
 /* ---- writing ---- */
 
@@ -107,6 +111,12 @@ static void put_values(struct text_writer *writer, const struct world_shape *sha
     case VALUES_KEEP:
         put_word_number(writer, " keep ", action->keep[0]);
         put_word_number(writer, " ", action->keep[1]);
+        return;
+    case VALUES_SITE:
+        text_put(writer, " ");
+        text_put(writer, promote_words[action->argument]);
+        if (action->value != 0)
+            put_word_number(writer, " ", action->value);
         return;
     case VALUES_CRASH:
         put_image(writer, action);
@@ -215,6 +225,15 @@ static bool take_damage(struct text_reader *reader, struct action *action)
     return !text_take_word(reader, "back") || take_u32(reader, &action->kept);
 }
 
+static bool take_command(struct text_reader *reader, struct action *action)
+{
+    while (action->argument <= PROMOTE_BY_FORCE && !text_take_word(reader, promote_words[action->argument]))
+        action->argument++;
+    if (action->argument == PROMOTE_BY_FORCE)
+        text_take_number(reader, PROMOTIONS_MAX, &action->value);
+    return action->argument <= PROMOTE_BY_FORCE;
+}
+
 static bool take_timer(struct text_reader *reader, const struct world_shape *shape, struct action *action)
 {
     for (uint32_t timer = 0; timer < TIMERS_MAX; timer++) {
@@ -257,6 +276,8 @@ static bool take_values(struct text_reader *reader, const struct world_shape *sh
     case VALUES_KEEP:
         return text_take_word(reader, "keep") && take_u32(reader, &action->keep[0]) &&
                take_u32(reader, &action->keep[1]);
+    case VALUES_SITE:
+        return take_command(reader, action);
     case VALUES_CRASH:
         return take_crash(reader, action);
     case VALUES_IMAGE:

@@ -31,6 +31,8 @@ static uint32_t budget_limit(const struct world_shape *shape, enum budget_item i
         return check->power_offs;
     case BUDGET_STOPS:
         return check->stops;
+    case BUDGET_PROMOTIONS:
+        return check->promotions;
     case BUDGET_DISK_ERRORS:
         return check->disk_errors;
     case BUDGET_CORRUPTIONS:
@@ -125,7 +127,8 @@ uint32_t budgets_exhausted(const struct world_shape *shape, const void *budget_b
 bool budgets_allow_fault(const struct world_shape *shape, const void *budget_block)
 {
     const uint32_t kinds = 1u << BUDGET_KILLS | 1u << BUDGET_POWER_OFFS | 1u << BUDGET_STOPS |
-                           1u << BUDGET_DISCONNECTS | 1u << BUDGET_SUSPICIONS | 1u << BUDGET_DISK_ERRORS;
+                           1u << BUDGET_DISCONNECTS | 1u << BUDGET_SUSPICIONS | 1u << BUDGET_DISK_ERRORS |
+                           1u << BUDGET_PROMOTIONS;
     uint32_t exhausted = budgets_exhausted(shape, budget_block);
     return (exhausted & 1u << BUDGET_FAULTS) == 0 && (exhausted & kinds) != kinds;
 }

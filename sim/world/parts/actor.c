@@ -143,6 +143,8 @@ static uint8_t actor_input_kind(enum part_input_kind kind)
         return INPUT_ALARM;
     case PART_ACTOR_SESSIONS:
         return INPUT_SESSIONS;
+    case PART_ACTOR_PROMOTE:
+        return INPUT_PROMOTE;
     case PART_ACTOR_DISK_ERROR:
         return INPUT_DISK_FAILED;
     case PART_ACTOR_DECLARE:

@@ -6,7 +6,7 @@
 #include "models/base/bits.h"
 #include "models/base/intmath.h"
 #include "models/base/units.h"
-#include "sim/scenario/zones.h"
+#include "sim/scenario/sites.h"
 #include "sim/world/shape/client_setup.h"
 #include "sim/world/shape/shape_clocks.h"
 #include "sim/world/suspicion.h"
@@ -115,9 +115,25 @@ bool shape_may_restart(const struct world_shape *shape)
     return false;
 }
 
+bool shape_may_promote(const struct world_shape *shape)
+{
+    const struct scenario *scenario = shape->scenario;
+    bool promotes = shape_checks(shape) ? scenario->check.promotions > 0 : scenario->standby.promote_ns != 0;
+    for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
+        promotes |= scenario->faults[i].kind->checked == STANDS_PROMOTION;
+    return promotes && scenario_has_standby(scenario);
+}
+
+bool shape_may_fail_over(const struct world_shape *shape)
+{
+    return shape_may_promote(shape) && scenario_may_fail_over(shape->scenario);
+}
+
 bool shape_may_crash_clients(const struct world_shape *shape, bool producers)
 {
     const struct scenario *scenario = shape->scenario;
+    if (!producers && scenario->has_logs && shape->purpose == SHAPE_RUN && shape_may_fail_over(shape))
+        return true; /* the members of a group restart */
     for (uint32_t i = 0; (shape_runs(shape) || shape->goals.asked) && i < scenario->fault_count; i++)
         if ((fault_effects(&scenario->faults[i]) & FAULT_CRASHES) &&
             fault_hits_any_client(scenario, &scenario->faults[i]) &&
@@ -161,6 +177,8 @@ bool shape_may_disconnect(const struct world_shape *shape)
 {
     const struct scenario *scenario = shape->scenario;
     if (shape_checks(shape) && (scenario->check.disconnects | scenario->check.timeouts | shape->goals.timers) > 0)
+        return true;
+    if (shape_may_promote(shape))
         return true;
     if (!shape_runs(shape))
         return false;

@@ -19,6 +19,8 @@ uint32_t shape_disks_lost(const struct world_shape *shape);
 uint32_t shape_crashes(const struct world_shape *shape); /* the most of nodes; NODES_MAX: so many or more */
 /* Whether a follower can leave the in-sync set without a fault. */
 bool shape_may_lag(const struct world_shape *shape, const struct scenario_queue *queue);
+bool shape_may_promote(const struct world_shape *shape);   /* a site */
+bool shape_may_fail_over(const struct world_shape *shape); /* ... by force */
 bool shape_may_restart(const struct world_shape *shape);
 bool shape_may_crash_clients(const struct world_shape *shape, bool producers); /* or else consumers */
 /* The longest delay of a frame on a link without faults: a slow frame behind a full window of the largest messages. */
