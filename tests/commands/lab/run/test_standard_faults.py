@@ -60,15 +60,15 @@ SOON, WORKER = "uniform(9s..11s)", "consumer worker"
 # Means of 20 seeds from a separate `crashq compare` for each list of faults, for active, passive-async, passive-sync and quorum.
 KNOWN = [
     (lasting("partition", [["n1", "producer web"], ["n2", "n3", WORKER]], SOON),
-     dict(lost="0 98 0 0", reordered="203 0 0 0", publish_stop="5.3 3.1 5.6 5.6", late=".15 .21 .30 .43")),
+     dict(lost="0 98 0 0", reordered="203 0 0 0", publish_stop="5.3 3.1 5.6 5.6", late=".15 .21 .30 .44")),
     (down("kill", "n1", SOON, "5s"), dict(lost="0 1.3 0 0", publish_stop="0 .1 .1 .3")),
-    (down("power-off", "n1", SOON, "5s"), dict(lost="0 1.5 0 0", publish_stop="0 3.3 4.1 2.8", late=".00 .18 .22 .20", divergent="224")),
+    (down("power-off", "n1", SOON, "5s"), dict(lost="0 1.5 0 0", publish_stop="0 3.3 4.1 2.9", late=".00 .18 .22 .20", divergent="224")),
     (lasting("isolate", "n1", SOON), dict(lost="0 1.1 0 0", publish_stop="0 3.1 4.5 3.0", late=".00 .15 .25 .20")),
     (links("all", latency="+100ms"), dict(publish_stop=".2 .2 .4 .4", late=".24 .24 .24 .43")),
     (links("all", loss="10%"), dict(publish_stop=".2 .5 .6 .4", late=".15 .18 .18 .35")),
     (links("n3", latency="+300ms"), dict(publish_stop=".0 .0 .6 .0")),
     (down("power-off", "n1", SOON, "10s") + down("power-off", "n2", "15s", "5s"),
-     dict(lost="0 5.5 0 0", publish_stop="5.4 6.9 8.4 5.1", late=".00 .51 .57 .61")),
+     dict(lost="0 5.5 0 0", publish_stop="5.4 6.9 8.4 5.2", late=".00 .51 .57 .61")),
     (lasting("stall", WORKER, "7s", "3s") + down("kill", "n1", "10s", "12s") + down("stop", WORKER, "19s", "500ms"),
      dict(lost="0 20 0 0", duplicated="119", reordered="5.8", late=".13 .11 .14 .24")),
     (lasting("stall", WORKER, "5s", "12s") + sum((down("kill", f"n{i}", f"{6 + 3 * i}s", "1s", disk="wipe") for i in (1, 2, 3)), []),
@@ -80,7 +80,9 @@ COSTS = dict(confirm_median=".0021 .0021 .0042 .0041", bytes_per_message="2056 1
 @pytest.mark.full_size
 def test_the_table_has_the_numbers_of_separate_comparisons(crashq):
     scenario = yaml.safe_load((pathlib.Path(__file__).parents[4] / "scenarios/start-here/machine-dies.yaml").read_text())
-    scenario["variants"]["quorum"] = {"queues.orders.replication": "quorum"}
+    scenario["variants"]["quorum"] = {"queues.orders.replication": "quorum", "cluster.routing": "forward"}
+    for client in scenario["producers"]["web"], scenario["consumers"]["worker"]:  # as in the separate comparisons
+        client["retry"] = {"wait": "before-attempt"}
     scenario |= {"duration": "40s", "fault-sets": {f"f{i}": faults for i, (faults, _) in enumerate(KNOWN)}}
     crashq("compare", crashq.write("s.yaml", scenario), "--faults", ",".join(scenario["fault-sets"]), "--runs=20", status=(0, 3))
     rows = crashq.result()["matrix"]["fault_sets"]
