@@ -26,6 +26,8 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
 char *plain_row_path(const char *narrow);
 /* Whether an expectation about this queue, or about the whole run, permits some jobs to end this way. */
 bool expectations_permit(const struct scenario *scenario, uint32_t queue, enum job_fate fate);
+/* The same for the key of a kind of harm, and for a queue only. */
+bool expectations_permit_harm(const struct scenario *scenario, uint32_t queue, const char *harm);
 /* The measure that also counts failing work, if that makes a difference. Otherwise `narrow`. */
 struct measure with_failing_work(const struct measures *run, struct measure narrow);
 

@@ -214,6 +214,13 @@ bool expectations_permit(const struct scenario *scenario, uint32_t queue, enum j
     return false;
 }
 
+bool expectations_permit_harm(const struct scenario *scenario, uint32_t queue, const char *harm)
+{
+    g_autofree char *subject = measures_subject("queues", scenario->queues[queue].name);
+    g_autofree char *path = g_strconcat(subject, "." AVAILABILITY, NULL);
+    return is_left(&(struct expect_query){scenario, &(struct scenario_expectation){.path = path}, NULL}, harm, "");
+}
+
 /* ---- lost ---- */
 
 static const char *const fault_losses[] = {"lost_after_delivery", "undelivered", "dead_letters_lost", NULL};

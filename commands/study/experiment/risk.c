@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "analysis/result/json.h"
-#include "commands/study/runs/loss_evidence.h"
+#include "commands/study/runs/runs.h"
 
 enum { LOSS = 'L', NO_LOSS = 'N', SPARED = '-', EMPTY = 'e', WAITING = 'w' };
 enum { FORGOTTEN_BIT = HARM_KINDS };

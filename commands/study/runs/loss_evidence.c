@@ -4,9 +4,11 @@
 #include <math.h>
 
 #include "analysis/measures/expect_harm.h"
+#include "analysis/measures/expect_value.h"
 #include "analysis/measures/series/timeline.h"
 #include "analysis/measures/thresholds.h"
 #include "analysis/text/measure_traits.h"
+#include "commands/study/runs/runs.h"
 #include "models/base/units.h"
 #include "sim/scenario/consumer_type.h"
 #include "sim/scenario/pipeline.h"
@@ -71,7 +73,7 @@ static bool endangers(const struct world_shape *shape, const struct scenario_fau
     const struct scenario_selector *target = &fault->target;
     if (fault_is_distance(scenario, fault))
         return false;
-    if (endangers_workers(scenario, fault, queue))
+    if (endangers_workers(scenario, fault, queue) && !expectations_permit_harm(scenario, queue, "lost_after_delivery"))
         return true;
     if (target->kind == SELECT_PRODUCER && target->client < scenario->producer_count) {
         const struct scenario_producer *producer = &scenario->producers[target->client];
@@ -153,7 +155,7 @@ static bool forbids_losses(const struct scenario_expectation *expectation)
 static bool begins_with_subject(const char *path, const char *kind, const char *name)
 {
     g_autofree char *subject = measures_subject(kind, name);
-    return g_str_has_prefix(path, subject) && path[strlen(subject)] == '.';
+    return path_owner_length(path) == strlen(subject) + 1 && strncmp(path, subject, strlen(subject)) == 0;
 }
 
 static bool covers(const struct scenario *scenario, const struct scenario_expectation *expectation, uint32_t queue)

@@ -6,7 +6,12 @@
 #ifndef CRASHQ_STUDY_LOSS_EVIDENCE_H
 #define CRASHQ_STUDY_LOSS_EVIDENCE_H
 
-#include "commands/study/runs/runs.h"
+#include <glib.h>
+#include <stdint.h>
+
+struct experiment;
+struct measures;
+struct world_shape;
 
 enum { EVIDENCE_RUNS = 10 };
 

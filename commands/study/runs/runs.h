@@ -11,6 +11,7 @@
 #include "analysis/text/severity.h"
 #include "commands/cli/cli.h"
 #include "commands/study/runner/runner.h"
+#include "commands/study/runs/loss_evidence.h"
 #include "commands/study/runs/prefault_snapshot.h"
 #include "commands/study/runs/program_checks.h"
 #include "commands/study/runs/real.h"

@@ -10,7 +10,7 @@
 #include "commands/lab/search/internal.h"
 #include "commands/lab/search/swarm/branches.h"
 #include "commands/study/folder/folder.h"
-#include "commands/study/runs/loss_evidence.h"
+#include "commands/study/runs/runs.h"
 #include "models/base/host/host_guard.h"
 #include "sim/scenario/load.h"
 #include "sim/scenario/yaml/yaml_tree.h"

@@ -50,6 +50,12 @@ def test_one_run_is_enough_with_a_guarantee(crashq, scenario):
     assert "evidence_runs" not in result["expectations"][0] and "no guarantee" not in text
 
 
+def test_a_permitted_loss_after_delivery_needs_no_evidence(crashq):
+    scenario = system({}, {"ack": "auto"}, [{"at": "10s", "kill": "consumer w", "restart": "1s"}])
+    run(crashq, scenario, status=UNSURE)
+    run(crashq, scenario, "--set=expect.messages.unprocessed=any", status=PASS)
+
+
 def test_ten_runs_that_met_messages_pass_but_are_called_no_guarantee(crashq):
     run(crashq, failover(), "--runs=9", status=UNSURE)
     result, text = run(crashq, failover(), "--runs=20", status=PASS)
