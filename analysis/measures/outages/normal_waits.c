@@ -248,7 +248,7 @@ static bool awaits_first_consumer(const struct recorder *recorder, const struct 
            scenario->node_count > 1 && !scenario->has_autoscaling;
 }
 
-/* The first leader of a quorum queue serves at once, but its followers turn clients away until they have heard of it. */
+/* The first leader of a quorum queue serves at once, but its followers turn clients away until they hear of it. */
 static int64_t leader_known_ns(const struct recorder *recorder, const struct producer_record *producer)
 {
     const struct scenario *scenario = recorder->scenario;

@@ -162,7 +162,8 @@ static void walk_faults(struct walk *walk, struct tree_node *list)
         return;
     }
     /* A new fault must have the name that it gets at the end of the list, so that a typo adds none. */
-    if (number > 0 && is_last(walk) && walk->value->kind == TREE_MAP && fault_is(walk->value, number + 1, part(walk)->text))
+    if (number > 0 && is_last(walk) && walk->value->kind == TREE_MAP &&
+        fault_is(walk->value, number + 1, part(walk)->text))
         g_ptr_array_add(list->items, g_steal_pointer(&walk->value));
     else
         no_such(walk, "faults", NULL);
