@@ -24,6 +24,7 @@ static const char *const of_the_run[] = {
     "time.*", "cost.*", "consumers.*", "*_mean", "retriable_errors", "detector.mistakes", "detector.mistake_r*",
     "detector.query_accuracy", "disks.errors", "disks.damaged", "disks.repairs", "disks.reported_losses",
     "disks.unread", "dependencies.*", "storm.*", "*.uptime", "*.consumer_wait", "*.processing",
+    "outage.overall.longest", /* it includes outage.work.longest */
     /* where the jobs are at its end, and where they have spent their time by then */
     "jobs.count", "jobs.succeeded", "jobs.open", "jobs.failed_attempts", "jobs.late", "jobs.undecided",
     "jobs.typical.*", "jobs.slowest.*", "jobs.stage_time.*", "jobs.overload", "*.work.*", NULL};

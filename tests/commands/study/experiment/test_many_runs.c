@@ -137,7 +137,8 @@ static void a_comparison_has_all_details_of_the_runs_that_it_reports(void **stat
             assert_non_null(
                 report_witness(experiment, &g_array_index(experiment->expectations, struct expectation_result, 0)));
     }
-    assert_int_equal(experiment_telling_run(experiments->pdata[1])->seed, 2);
+    /* Seed 2 is the first to fail in b, but only seed 8 also exceeds the limit of c, so it is the worst. */
+    assert_int_equal(experiment_telling_run(experiments->pdata[1])->seed, 8);
     assert_int_equal(experiment_telling_run(experiments->pdata[2])->seed, 8);
     g_ptr_array_unref(experiments);
     g_ptr_array_unref(scenarios);

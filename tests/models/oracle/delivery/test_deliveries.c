@@ -210,7 +210,9 @@ static void a_multiple_ack_makes_room_for_every_message_up_to_its_tag(void **sta
 static void a_multiple_ack_settles_the_messages_of_its_consumer_up_to_its_tag(void **state)
 {
     (void)state;
-    struct oracle_host *host = host_new();
+    struct oracle_host *host = host_prepare(PROPERTIES_NONE);
+    host->queues[ORDERS].promised = PROPERTIES(PROPERTY_DURABILITY); /* else the acknowledged ones are findings */
+    host_open_session(host, 100);
     for (uint64_t i = 1; i <= 3; i++)
         see_confirmed(host, i, 64 * i);
     see_delivered(host, WORKER, 1, 1);
@@ -220,6 +222,23 @@ static void a_multiple_ack_settles_the_messages_of_its_consumer_up_to_its_tag(vo
     expect_held(host, PROPERTY_DURABILITY);
     see_crashed(host, 0); /* the node loses all three */
     expect_breach(host, PROPERTY_DURABILITY, 1, 3);
+    host_free(host);
+}
+
+static void without_a_guarantee_an_acknowledgement_that_the_node_never_applies_is_a_finding(void **state)
+{
+    (void)state;
+    struct oracle_host *host = host_new();
+    for (uint64_t i = 1; i <= 2; i++) {
+        see_confirmed(host, i, 64 * i);
+        see_delivered(host, WORKER, i, i);
+        see_acked(host, WORKER, i, i, 0);
+    }
+    see_settled(host, 1, 192);
+    expect_held(host, PROPERTY_DURABILITY);
+    see_crashed(host, 0);
+    expect_breach(host, PROPERTY_DURABILITY, 1, 2);
+    assert_no_properties(host->verdict.violated);
     host_free(host);
 }
 
@@ -329,6 +348,7 @@ int main(void)
         cmocka_unit_test(a_rejection_makes_room_for_one_message),
         cmocka_unit_test(a_multiple_ack_makes_room_for_every_message_up_to_its_tag),
         cmocka_unit_test(a_multiple_ack_settles_the_messages_of_its_consumer_up_to_its_tag),
+        cmocka_unit_test(without_a_guarantee_an_acknowledgement_that_the_node_never_applies_is_a_finding),
         cmocka_unit_test(a_multiple_ack_must_not_cover_a_message_that_was_never_processed),
         cmocka_unit_test(a_lost_connection_makes_room_for_its_own_messages),
         cmocka_unit_test(without_a_prefetch_or_with_automatic_acknowledgements_there_is_no_limit),

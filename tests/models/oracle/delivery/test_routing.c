@@ -85,6 +85,7 @@ static void no_other_message_is_returned(void **state)
 static struct oracle_host *bound_new(void)
 {
     struct oracle_host *host = host_prepare(PROPERTIES_NONE);
+    host->queues[ORDERS].promised = host->queues[LOGS].promised = PROPERTIES(PROPERTY_DURABILITY);
     host_bind(host);
     host_open_session(host, 100);
     return host;

@@ -2,9 +2,11 @@
 #include "sim/scenario/profiles/recordings.h"
 #include "tests/sim/scenario/scenario_equal.h"
 
+#define REAL_RETRY "retry: {wait: before-attempt}" /* as a profile would supply it */
 #define SCENARIO                                                                                                       \
-    "duration: 10s\ncluster: {nodes: 3}\nqueues: {q: {}}\nproducers: {p: {queue: q, connect: n2, every: 100ms}}\n"     \
-    "consumers: {c: {queue: q, connect: n2}}\nfaults: [{name: f, at: 1s, kill: n1, restart: 3s}]\n"
+    "duration: 10s\ncluster: {nodes: 3}\nqueues: {q: {}}\n"                                                            \
+    "producers: {p: {queue: q, connect: n2, every: 100ms, " REAL_RETRY "}}\n"                                          \
+    "consumers: {c: {queue: q, connect: n2, " REAL_RETRY "}}\nfaults: [{name: f, at: 1s, kill: n1, restart: 3s}]\n"
 #define KILL "kill of the queue's node"
 #define COMMON                                                                                                         \
     "\ncluster.detector.kind=heartbeat"                                                                                \
