@@ -18,6 +18,6 @@ variants:
     expect: {lost: more than 0}
   patient:
     cluster: {detector: {timeout: 2s}}
-    expect: {lost: 0}
+    expect: {messages.lost_total: 0} # in this run; the settings do not guarantee it
 faults:
   - {name: pause1, at: 5s, pause: n1, for: 1s}

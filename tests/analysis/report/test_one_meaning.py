@@ -160,11 +160,11 @@ def test_a_hunt_with_a_lucky_seed_is_unsure_until_its_line_is_applied(crashq):
 
 
 @pytest.mark.parametrize("queue, warns", [("{}", False), ("{durable: false}", True)])
-def test_the_note_about_empty_queues_needs_settings_that_could_lose_messages(crashq, queue, warns):
+def test_the_doubt_about_empty_queues_needs_settings_that_could_lose_messages(crashq, queue, warns):
     output = run(crashq, f"duration: 8s\nqueues: {{q: {queue}}}\nproducers: {{p: {{queue: q, rate: 2/s}}}}\nconsumers: {{c: {{queue: q}}}}\n"
                          "faults: [{at: 3s, kill: n1, restart: 1s}]\nexpect: {lost: 0}\n")
     assert crashq.result()["idle"]["queue_count"] == warns
-    assert ("says little about losses" in output) == warns
+    assert ("no fault met any of its messages" in output) == warns
 
 
 @pytest.mark.parametrize("queue, fate", [("{}", "unfinished"), ("{max-length: 100, overflow: drop-head}", "unserved")])

@@ -63,11 +63,11 @@ def test_equal_rows_fold_unless_they_show_an_impact_or_are_expected(crashq):
     assert paused["longest outage, publishing"] == ["0.50 s", "0.50 s"]
 
 
-def test_the_note_on_idle_queues_needs_a_question_about_losses(crashq):
+def test_the_doubt_about_idle_queues_needs_a_question_about_losses(crashq):
     faults = [KILL | {"at": "2025ms", "disk": "wipe"}]
-    assert "losses" not in notes(output(crashq, "run", faults=faults, expect={"max-outage": "10s"}))
-    assert "losses" not in notes(compared(crashq, faults=faults))
-    assert re.search(r"says little about losses: .* To build a backlog, .*stall: consumer c", notes(output(crashq, "run", faults=faults, expect={"lost": 0})))
+    assert "allow a loss" not in output(crashq, "run", faults=faults, expect={"max-outage": "10s"})
+    assert "allow a loss" not in compared(crashq, faults=faults)
+    assert re.search(r"UNSURE .* allow a loss, .* To decide, .*stall: consumer c", output(crashq, "run", faults=faults, expect={"lost": 0}))
 
 
 def test_a_fault_that_never_occurred_is_told_plainly(crashq):

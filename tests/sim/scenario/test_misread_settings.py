@@ -208,16 +208,21 @@ def test_the_shared_buffer_of_a_kafka_producer_is_a_doubt_if_it_would_fill(crash
     assert any("one buffer for all partitions" in it for it in result["doubts"]) == matters
 
 
-def test_order_that_passes_after_a_retry_gets_a_note(crashq):
-    result = run(crashq, "retry-order", status=0)
-    assert result["resends_in_order"] == "app"
-    assert "resend in order" in result["output"]
+def test_order_is_undecided_after_a_retry_of_a_real_client(crashq):
+    assert "the real client of producer app could have reordered" in run(crashq, "retry-order", status=3)["output"]
+
+
+def test_the_result_names_a_simulated_producer_that_has_resent_in_order(crashq):
+    scenario = {"duration": "5s", "queues": {"q": {}}, "producers": {"app": {"queue": "q", "every": "100ms"}}, "consumers": {"c": {"queue": "q"}},
+                "faults": [{"at": "2s", "stop": "n1", "restart": "1s"}], "expect": {"reordered": 0}}
+    assert run(crashq, scenario, status=0)["resends_in_order"] == "app"
 
 
 @pytest.mark.parametrize("settings", [["faults=[]"], ["expect={lost: 0}"], ["producers.app.max-in-flight=1"],
                                       ["producers.app.acks=all", "producers.app.idempotent=true"]])
-def test_order_gets_no_note_if_a_real_client_keeps_it_or_nobody_asks(crashq, settings):
-    assert "resends_in_order" not in run(crashq, "retry-order", *settings)
+def test_order_is_no_doubt_if_a_real_client_keeps_it_or_nobody_asks(crashq, settings):
+    result = run(crashq, "retry-order", *settings)
+    assert "resends_in_order" not in result and "could have reordered" not in result["output"]
 
 
 def test_a_random_share_of_unsynced_data_survives_a_power_failure(crashq):

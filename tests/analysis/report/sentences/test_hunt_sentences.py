@@ -124,8 +124,11 @@ def faults_occurred(hunt, match):
         assert sum(map(counts_for_bound, hunt.runs)) == counted
 
 
-def idle(hunt, match):
-    assert hunt.is_swarm or int(match["hits"] or 1) == sum(run["idle"]["queue_count"] for run in hunt.runs)
+def little_evidence(hunt, match):
+    """A run counts its queue as idle if a fault could have lost its messages, but met none."""
+    met = sum(not run["idle"]["queue_count"] for run in hunt.runs)
+    claimed = 0 if match["none"] else int(match["hits"] or 1)
+    assert claimed == met < 10 and int(match["seeds"] or hunt.seeds) == hunt.seeds
 
 
 def reduced(hunt, match):
@@ -188,8 +191,9 @@ TEMPLATES = {
                      r"(?:\. Confidence bounds (?:leave out the other (?P<others>\d+)|"
                      r"use only the (?P<counted>\d+) complete runs? that had every fault(?: and tested 'expect')?)|"
                      r"\. (?P<none>No) complete run had every fault(?: and tested 'expect')?, so there are no confidence bounds)?",
-    idle: r"this test says little about losses: queue q had no messages waiting when a fault occurred(?: \(in (?P<hits>\d+) of \d+ runs\))?"
-          r"\. (?:To build a backlog, .* until after the fault|Inject the fault after the first confirms)",
+    little_evidence: r"the settings of queue q allow a loss, and (?:(?P<none>no) fault met any of its messages|one run proves little|"
+                     r"faults met its messages in only (?P<hits>\d+) of (?P<seeds>\d+) runs), so '.*' was not tested\. "
+                     r"Search more seeds, or stall a consumer before the fault",
     reduced: r"seed (?P<first>\d+) was reduced to a shorter scenario\. In it, seed (?P<seed>\d+) failed \((?P<key>[^:]*):.*",
     swarm_harm: r"a swarm also generates unsafe settings, so a seed fails only if it violates a guarantee or an expectation"
                 rf"(?:\. (?P<harm>.*) in {SHARE})?",

@@ -168,7 +168,7 @@ TEMPLATES = {
     one_side: r"the goal covers only publishing\. For delivery, use --(?P<goal>\w+) (?P<measure>\S+)",
     cost: r"(?P<used>\d+); the full sweep has (?P<sweep>\d+)",
     overloaded: r"with this candidate, the system is overloaded: it can finish only (?P<finished>[0-9.]+) of (?P<offered>[0-9.]+) jobs/s.*",
-    note_of_runs: r"(?:(?:a fault|the fault '\S+') occurred in|this test says little about losses|some values are only bounds).*",
+    note_of_runs: r"(?:(?:a fault|the fault '\S+') occurred in|some values are only bounds).*",
     heading: r"the lines to change for the winner:|candidates on the search seeds, with 95 % confidence intervals",
 }
 

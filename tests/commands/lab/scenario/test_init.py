@@ -69,7 +69,9 @@ def test_a_profile_keeps_its_own_defaults_and_runs(crashq, profile):
     scenario = yaml.safe_load((crashq.directory / "scenario.yaml").read_text())
     assert scenario["profile"] == profile and scenario["cluster"] == {"nodes": 3}
     assert scenario["queues"]["orders"]["replication"] == ("quorum" if profile[0] in "rn" else "passive-sync")
-    crashq("run", "scenario.yaml", "--quiet")
+    # JetStream confirms before it flushes, so one run with a power loss cannot show that nothing is lost.
+    output = crashq("run", "scenario.yaml", "--quiet", status=3 if profile.startswith("nats") else 0).stdout
+    assert ("the settings of queue orders allow a loss" in output) == profile.startswith("nats")
     files = each_line_enabled(crashq, "--profile", profile)
     fitting = [file for line, file in files.items() if profile.startswith("kafka") or "only if passive" not in line]
     errors = crashq("validate", "--quiet", *fitting, status=(0, 2)).stderr.splitlines()
