@@ -16,5 +16,6 @@ faults:
 expect: {lost: 0}
 variants:
   active: {queues: {orders: {replication: active, confirm-after: all}}, consumers: {worker: {dedupe: {window: 1000}}}, drain: {for: 2s}}
-  passive: {queues: {orders: {replication: passive}}, producers: {web: {connect: n2}}, consumers: {worker: {connect: n3}}}
+  passive: {queues: {orders: {replication: passive}}, producers: {web: {connect: n2}}, consumers: {worker: {connect: n3}},
+            expect: {lost: off, messages.lost_total: 0}} # no guarantee
   quorum: {producers: {web: {connect: n2}}, consumers: {worker: {connect: n3}}}

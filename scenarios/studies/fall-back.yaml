@@ -17,14 +17,14 @@ expect: {lost: 0}
 variants:
   power-sync:
     expect: {lost: 0, availability.publish.requests: below 80%}
-  power-async: {queues.orders.confirm-after: primary}
+  power-async: {queues.orders.confirm-after: primary, expect: {lost: off, messages.lost_total: 0}} # in these runs; there is no guarantee
   power-fall-back:
     queues.orders.fall-back-after: 50ms
-    expect: {availability.publish.requests: above 80%, availability.fall_back.at_risk: 3s..12s}
+    expect: {lost: off, messages.lost_total: 0, availability.publish.requests: above 80%, availability.fall_back.at_risk: 3s..12s}
   power-three: {queues.orders.replicas: 3}
   cut-sync:
     faults: &cut [*lag, *backlog, {name: failure, at: uniform(20s..30s), partition: [[n1], [n2, n3]], for: 3s}]
   cut-async: {faults: *cut, queues.orders.confirm-after: primary, expect: {lost: 20..120}}
   cut-fall-back: {faults: *cut, queues.orders.fall-back-after: 50ms, expect: {lost: 20..120}}
-  cut-fall-back-2s: {faults: *cut, queues.orders.fall-back-after: 2s, expect: {availability.publish.requests: below 85%}}
+  cut-fall-back-2s: {faults: *cut, queues.orders.fall-back-after: 2s, expect: {lost: off, messages.lost_total: 0, availability.publish.requests: below 85%}}
   cut-three: {faults: *cut, queues.orders.replicas: 3}
