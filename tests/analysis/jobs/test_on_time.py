@@ -151,5 +151,6 @@ def test_what_a_dead_producer_never_sent_has_failed_even_without_confirms(crashq
     scenario = {"duration": "10s", "queues": {"q": {}}, "producers": {"web": {"queue": "q", "every": "100ms", "confirms": False}},
                 "consumers": {"w": {"queue": "q"}}, "faults": [{"at": "1.05s", "kill": "producer web", "restart": "2s"}],
                 "expect": {"harm": {"failed-publishes": 20, "outage": "3s"}}}
-    crashq("run", crashq.write("s.yaml", scenario), status=0)
+    crashq("run", crashq.write("s.yaml", scenario), "--runs=10", status=0)  # without confirms, nothing guarantees that no message is lost
+    crashq("run", "s.yaml", status=3)
     assert [crashq.result()["messages"][count] for count in ("failed", "lost_total")] == [20, 0]

@@ -107,7 +107,7 @@ def test_the_printed_line_settles_the_unsure(crashq, expect):
 @pytest.mark.parametrize("expect", ["lost: 0, messages.forgotten: any", "lost: 0, queues.risky.messages.forgotten: any", "lost: at most 100",
                                     "messages.lost_total: 0", "queues.safe.lost: 0", "producers.careful.lost: 0"])
 def test_forgotten_messages_that_are_permitted_or_elsewhere_pass(crashq, expect):
-    run(crashq, TWO_QUEUES, f"expect={{{expect}}}")
+    crashq("run", crashq.write("s.yaml", TWO_QUEUES), "--set", f"expect={{{expect}}}", "--runs", 10 if "any" in expect else 1)
     assert crashq.result()["messages"]["forgotten"] > 0
 
 
@@ -162,7 +162,7 @@ def test_a_hunt_with_a_lucky_seed_is_unsure_until_its_line_is_applied(crashq):
 @pytest.mark.parametrize("queue, warns", [("{}", False), ("{durable: false}", True)])
 def test_the_doubt_about_empty_queues_needs_settings_that_could_lose_messages(crashq, queue, warns):
     output = run(crashq, f"duration: 8s\nqueues: {{q: {queue}}}\nproducers: {{p: {{queue: q, rate: 2/s}}}}\nconsumers: {{c: {{queue: q}}}}\n"
-                         "faults: [{at: 3s, kill: n1, restart: 1s}]\nexpect: {lost: 0}\n")
+                         "faults: [{at: 3s, kill: n1, restart: 1s}]\nexpect: {lost: 0}\n", status=3 if warns else 0)
     assert crashq.result()["idle"]["queue_count"] == warns
     assert ("no fault met any of its messages" in output) == warns
 

@@ -129,7 +129,8 @@ def test_an_outage_without_faults_names_the_overloaded_workers(crashq):
 def test_dispatch_policies_show_each_group(crashq):
     policies = ["round-robin", "random", "least-loaded", "two-choices", "weighted"]
     text = compared(crashq, variants={name: {"queues.q.dispatch": name} for name in policies[::2]}, **BALANCED)
-    assert "because consumer slow was overloaded" in summary(text)[0]
+    assert "With round-robin (and 1 more), the system is overloaded" in summary(text)[0]
+    assert "because consumer slow was overloaded" in summary(text)[1]
     assert rows(text)["consumer"] == ["share of jobs", "utilisation"] and "slow (least-loaded)" in rows(text)
     text = output(crashq, "run", "--vary", "queues.q.dispatch=" + ",".join(policies), **BALANCED)
     assert len([name for name in rows(text) if name.startswith("slow (")]) == len(policies)

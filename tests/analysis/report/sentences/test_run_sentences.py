@@ -386,7 +386,9 @@ def fix(run, match):
     assert run.status == 1 and len(seeds) == int(match["runs"])
     for seed in seeds[0], seeds[-1]:
         fixed = Run(run.crashq, run.scenario, 1, f"seed={seed}", *sets)
-        assert fixed.status == 0
+        # The seeds pass together. One of them is too little evidence for a queue without a guarantee.
+        doubts = [one["why"] for one in fixed.result["expectations"] if not one["tested"]]
+        assert fixed.status == 0 or (fixed.status == 3 and doubts and all("allow a loss" in doubt for doubt in doubts))
         for noun, before, after in re.findall(rf"({'|'.join(WORSE)}) go(?:es)? from (.+?) to ([0-9.]+(?: (?:µs|ms|s|min))?)", match["worse"] or ""):
             if seed == int(match["seed"]):
                 assert_rounded(before, run.by_seed[WORSE[noun]][seed])

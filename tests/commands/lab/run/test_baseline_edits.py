@@ -5,6 +5,7 @@ import re
 import subprocess
 
 import pytest
+from crashq_plugin import sized
 from test_baseline import found, gate
 
 BEATS = {"detector": {"timeout": "1s"}, "client-detector": {"timeout": "1s"}}
@@ -75,7 +76,7 @@ def test_a_second_worker_ends_the_order_which_fails_only_if_it_is_expected(crash
     (SHOP, "queues.orders.replicas", 3, 2), (SHOP, "queues.orders.fsync", {"background": "100ms"}, {"background": "10s"}),
     (SHOP, "producers.web.retry.attempts", 10, 3), (SHOP, "producers.web.deadline", "5min", "1min"), (SHOP, "producers.web.ttl", "2h", "1h"),
     (edited(SHOP, RETRIES), "consumers.worker.job-retry.attempts", 9, 8), (SHOP, "consumers.worker.dedupe.window", 10000, 100),
-], ids=lambda value: value if isinstance(value, str) and "." in value else "")
+][::sized(3, 1)], ids=lambda value: value if isinstance(value, str) and "." in value else "")
 def test_a_weaker_safety_setting_fails_although_no_run_shows_it(crashq, base, key, safer, weaker):
     old, new = (edited(base, {key: value}) for value in (safer, weaker))
     assert len(found(gate(crashq, old, new, status=1), "setting")) == 1
@@ -125,7 +126,7 @@ HARMLESS = {"network.latency": "2ms", "consumers.worker.prefetch": 5}
     ({"cluster.client-detector.timeout": "6s"}, HARMLESS | MAIL),
     ({"cluster.detector.timeout": "6s", "cluster.client-detector.timeout": "6s"}, HARMLESS),
     ({"queues.orders.fsync": "never"}, {"producers.web.rate": "25/s", "consumers.worker.count": 10}),
-], ids=["design", "beside a new queue", "two do the same harm", "more load with more workers"])
+][:sized(2, 4)], ids=["design", "beside a new queue", "two do the same harm", "more load with more workers"][:sized(2, 4)])
 def test_the_guilty_changes_are_named_and_undoing_or_accepting_them_passes(crashq, harmful, harmless):
     new = crashq.write("new.yaml", edited(SHOP, harmful | harmless))
     command = ("compare", new, "--baseline", crashq.write("old.yaml", SHOP), "--faults=machine-dies")

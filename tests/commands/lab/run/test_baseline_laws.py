@@ -83,4 +83,4 @@ def test_a_file_passes_against_itself_even_if_it_is_harmful(crashq):
         _, _, harmful = pair(seed, HARMFUL)
         file = crashq.write("same.yaml", harmful)
         crashq("compare", file, "--baseline", file, "--faults", FAULTS, "--jobs", 1)
-        assert {finding["kind"] for finding in crashq.result()["baseline"]["findings"]} <= {"known"}
+        assert {finding["kind"] for finding in crashq.result()["baseline"]["findings"]} <= {"known", "undecided"}

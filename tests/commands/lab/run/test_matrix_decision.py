@@ -49,7 +49,7 @@ def test_one_safe_variant_gets_one_sentence(crashq):
 def test_kafka_with_acks_1_ranks_below_acks_all(crashq):
     choice, other = decide(crashq, system("2/s", profile="kafka-4", cluster={"nodes": 3}), "passive-async,passive-sync", "process-dies,machine-dies")
     assert all(cell["lost"]["hits"] == 0 for cell in cells(crashq).values())
-    assert choice.startswith("Passive-sync lost nothing in these runs, but can lose messages in a power loss")
+    assert choice.startswith("To lose nothing, use passive-sync")
     assert other.startswith("Passive-async ") and other.endswith("can lose messages whenever the leader fails.")
 
 
@@ -106,7 +106,8 @@ def test_with_expectations_it_names_the_variants_that_pass(crashq, limit, status
 def test_a_variant_that_passes_is_not_called_safe_for_that(crashq):
     variants = {"risky": beats("300ms", queues={"q": {"replication": "passive-async"}}), "safe": beats("3s", queues={"q": {"replication": "quorum"}})}
     choice, other = decide(crashq, system("2/s", variants=variants, expect={"lost": 0, "max-outage": "3s"}), None, "machine-dies", status=1)
-    assert choice.startswith("Only risky meets your expectations; it lost nothing in these runs, but can lose messages") and other == "Safe fails an expectation."
+    assert choice.startswith("Only risky fails no expectation, but some cells are undecided; it lost nothing in these runs, but can lose messages")
+    assert other == "Safe fails an expectation."
 
 
 def test_many_variants_need_no_more_sentences(crashq):
