@@ -63,11 +63,11 @@ def test_equal_rows_fold_unless_they_show_an_impact_or_are_expected(crashq):
     assert paused["longest outage, publishing"] == ["0.50 s", "0.50 s"]
 
 
-def test_the_note_on_idle_queues_needs_a_question_about_losses(crashq):
+def test_the_doubt_about_idle_queues_needs_a_question_about_losses(crashq):
     faults = [KILL | {"at": "2025ms", "disk": "wipe"}]
-    assert "losses" not in notes(output(crashq, "run", faults=faults, expect={"max-outage": "10s"}))
-    assert "losses" not in notes(compared(crashq, faults=faults))
-    assert re.search(r"says little about losses: .* To build a backlog, .*stall: consumer c", notes(output(crashq, "run", faults=faults, expect={"lost": 0})))
+    assert "allow a loss" not in output(crashq, "run", faults=faults, expect={"max-outage": "10s"})
+    assert "allow a loss" not in compared(crashq, faults=faults)
+    assert re.search(r"UNSURE .* allow a loss, .* To decide, .*stall: consumer c", output(crashq, "run", faults=faults, expect={"lost": 0}))
 
 
 def test_a_fault_that_never_occurred_is_told_plainly(crashq):
@@ -129,7 +129,8 @@ def test_an_outage_without_faults_names_the_overloaded_workers(crashq):
 def test_dispatch_policies_show_each_group(crashq):
     policies = ["round-robin", "random", "least-loaded", "two-choices", "weighted"]
     text = compared(crashq, variants={name: {"queues.q.dispatch": name} for name in policies[::2]}, **BALANCED)
-    assert "because consumer slow was overloaded" in summary(text)[0]
+    assert "With round-robin (and 1 more), the system is overloaded" in summary(text)[0]
+    assert "because consumer slow was overloaded" in summary(text)[1]
     assert rows(text)["consumer"] == ["share of jobs", "utilisation"] and "slow (least-loaded)" in rows(text)
     text = output(crashq, "run", "--vary", "queues.q.dispatch=" + ",".join(policies), **BALANCED)
     assert len([name for name in rows(text) if name.startswith("slow (")]) == len(policies)
