@@ -141,7 +141,7 @@ static void faults_strike_queues(struct recorder *recorder, const struct history
         return;
     for (uint32_t queue = 0; queue < recorder->scenario->queue_count; queue++) {
         struct message_counts *counts = &recorder->traffic[queue].counts;
-        if ((recorder->scenario->queues[queue].replicas & (node_bit(event->actor) | node_bit(event->value))) == 0)
+        if ((recorder_replicas(recorder, queue) & (node_bit(event->actor) | node_bit(event->value))) == 0)
             continue;
         counts->strikes++;
         uint64_t undelivered = counts->acknowledged - counts->acknowledged_delivered;

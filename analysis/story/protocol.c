@@ -7,6 +7,7 @@
 
 #include "models/contract/group_frames.h"
 #include "models/contract/observed_nodes.h"
+#include "sim/scenario/sites.h"
 #include "sim/world/part.h"
 
 /* A program writes all variables of a node for each comparison, and most protocols keep a growing log among them. */
@@ -313,7 +314,7 @@ bool protocol_sent(struct protocol *protocol, const struct world *world, const s
     g_autofree char *body = protocol_body(world, frame);
     if (frame->kind >= FRAME_OWN)
         return step_is(ret, STEP_OWN, frame->kind, g_quark_from_string(body));
-    return frame_sent(replica, protocol->shape->scenario->queues[frame->queue].replicas, frame, ret);
+    return frame_sent(replica, queue_all_replicas(&protocol->shape->scenario->queues[frame->queue]), frame, ret);
 }
 
 /* ---- words ---- */

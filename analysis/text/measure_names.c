@@ -71,6 +71,8 @@ static const struct {
     {"messages.redelivered", "redeliveries", NULL},
     {"messages.resent", "resent publishes", NULL},
     {"messages.split_brain", "confirmed by an old leader", NULL},
+    {"messages.unmirrored", "unmirrored messages", "confirmed, but missing from the promoted site"},
+    {"rpo", "recovery point (RPO)", NULL},
     {"outage.drain_time", "time to clear a backlog", NULL},
     {"two_primaries", "two leaders at once", NULL},
     {"cost.cross_zone_bytes_per_message", "cross-zone bytes per message",

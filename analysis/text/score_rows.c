@@ -46,6 +46,8 @@ const struct score_row score_rows[SCORE_ROWS] = {
     {"work_stop", "longest stop, work", "outage.work.stopped", MEASURE_SECONDS, SHOWN_AS_PART, false},
     {"work_late", "running late, work", "outage.work.late", MEASURE_SECONDS, SHOWN_AS_PART, false},
     {"forgotten", "forgotten", "messages.forgotten", MEASURE_COUNT, SHOWN_IF_ANY, false},
+    {"unmirrored", "not mirrored", "messages.unmirrored", MEASURE_COUNT, SHOWN_IF_ANY, false},
+    {"rpo", "recovery point (RPO)", "rpo", MEASURE_SECONDS, SHOWN_IF_ANY, false},
 };
 
 enum score_id score_printed_at(size_t position)
@@ -53,6 +55,8 @@ enum score_id score_printed_at(size_t position)
     static const enum score_id order[SCORE_ROWS] = {SCORE_LOST,
                                                     SCORE_LOST_BY_RULE,
                                                     SCORE_FORGOTTEN,
+                                                    SCORE_UNMIRRORED,
+                                                    SCORE_RPO,
                                                     SCORE_DROPPED,
                                                     SCORE_DUPLICATED,
                                                     SCORE_REORDERED,

@@ -45,6 +45,8 @@ enum score_id { /* in the order of CSV files */
                 SCORE_WORK_STOP,
                 SCORE_WORK_LATE,
                 SCORE_FORGOTTEN,
+                SCORE_UNMIRRORED,
+                SCORE_RPO,
                 SCORE_ROWS,
 };
 

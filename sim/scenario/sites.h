@@ -57,6 +57,11 @@ static inline const char *scenario_site_name(const struct scenario *scenario, en
     return zones->names[site == SITE_STANDBY ? scenario->standby.zone : zones->of_node[scenario->queues[0].first]];
 }
 
+static inline bool fault_promotes(const struct scenario_fault *fault)
+{
+    return fault->kind != NULL && fault->kind->checked == STANDS_PROMOTION;
+}
+
 /* Whether a site can be promoted without waiting for the other one. */
 static inline bool scenario_may_fail_over(const struct scenario *scenario)
 {

@@ -68,9 +68,10 @@ static int64_t leaderless_ns(const struct recorder *recorder, uint32_t index, in
 {
     const struct scenario_queue *queue = &recorder->scenario->queues[index];
     const struct queue_watch *watch = &recorder->watches[index];
-    if (queue->replication != REPLICATION_PASSIVE || watch->epoch == 0 || bits_count(queue->replicas) < 2)
+    if (queue->replication != REPLICATION_PASSIVE || watch->epoch == 0 || bits_count(queue_all_replicas(queue)) < 2)
         return -1;
-    node_set voters = queue->quorum ? queue->replicas : nodes_below(recorder->nodes);
+    node_set site = scenario_site_nodes(recorder->scenario, recorder_site(recorder, index));
+    node_set voters = queue->quorum ? queue->replicas : site;
     uint32_t deserted = 0;
     int64_t since_ns = 0;
     for (uint32_t node = 0; node < recorder->nodes; node++) {

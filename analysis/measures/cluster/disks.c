@@ -5,11 +5,11 @@
 #include "models/base/bits.h"
 
 /* The queues that a node with a damaged log must repair, or report as lost. */
-static bool node_has_part(const struct scenario_queue *queue, uint32_t node)
+static bool node_has_part(const struct scenario_queue *queue, node_set replicas, uint32_t node)
 {
     if (queue->replication == REPLICATION_NONE)
         return queue->first == node;
-    return (queue->replicas >> node & 1) != 0;
+    return (replicas >> node & 1) != 0;
 }
 
 void disks_damaged(struct recorder *recorder, uint32_t node)
@@ -17,9 +17,10 @@ void disks_damaged(struct recorder *recorder, uint32_t node)
     for (uint32_t queue = 0; queue < scenario_queue_total(recorder->scenario); queue++) {
         const struct scenario_queue *scenario = &recorder->scenario->queues[queue];
         struct queue_traffic *traffic = &recorder->traffic[scenario_topic(recorder->scenario, queue)];
-        if (node_has_part(scenario, node))
+        node_set replicas = recorder_replicas(recorder, queue);
+        if (node_has_part(scenario, replicas, node))
             traffic->unsound |= node_bit(node);
-        traffic->outnumbered |= 2 * bits_count(traffic->unsound) > bits_count(scenario->replicas);
+        traffic->outnumbered |= 2 * bits_count(traffic->unsound) > bits_count(replicas);
     }
 }
 

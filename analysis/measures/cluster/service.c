@@ -2,7 +2,8 @@
  * from the active faults, so it needs no messages.
  *
  * A leader can confirm if it reaches a majority of the nodes that vote about the queue: the replicas of a quorum queue,
- * or all nodes for other replicated queues. A queue without replication has one voter, its node. If no node reaches a
+ * or all nodes of its site for other replicated queues.
+ * A queue without replication has one voter, its node. If no node reaches a
  * majority, this is the cause of the down time, and otherwise the queue waits for an election.
  *
  * Downtime is the time in which no client could have been served. Unlike availability.service, it does not count slow
@@ -10,10 +11,10 @@
 #include "analysis/measures/recorder.h"
 
 /* Bit per node that votes about the queue. */
-static node_set service_voters(const struct recorder *recorder, const struct scenario_queue *queue)
+static node_set service_voters(const struct recorder *recorder, const struct scenario_queue *queue, enum site site)
 {
     bool all = queue->replication == REPLICATION_PASSIVE && !queue->quorum;
-    return all ? nodes_below(recorder->nodes) : queue->replicas;
+    return all ? scenario_site_nodes(recorder->scenario, site) : queue->replicas;
 }
 
 static bool service_hears(const struct recorder *recorder, uint32_t speaker, uint32_t listener, bool slowly)
@@ -33,16 +34,18 @@ static bool most_of(node_set voters, node_set reached)
 }
 
 /* Separate controllers can remove any number of brokers from the in-sync set, so a minority can be enough. */
-static bool controllers_suffice(const struct scenario *scenario, const struct scenario_queue *queue, node_set reached)
+static bool controllers_suffice(const struct scenario *scenario, const struct scenario_queue *queue, enum site site,
+                                node_set reached)
 {
-    node_set controllers = nodes_below(scenario->node_count) & ~nodes_below(scenario_brokers(scenario));
-    return most_of(controllers, reached) && bits_count(queue->replicas & reached) >= queue->min_in_sync;
+    node_set controllers = scenario_site_nodes(scenario, site) & ~nodes_below(scenario_brokers(scenario));
+    return most_of(controllers, reached) && bits_count(queue_site_replicas(queue, site) & reached) >= queue->min_in_sync;
 }
 
 static bool service_reaches_majority(const struct recorder *recorder, const struct scenario_queue *queue, uint32_t node,
                                      bool slowly)
 {
-    node_set voters = service_voters(recorder, queue), reached = 0;
+    enum site site = scenario_site_of(recorder->scenario, node);
+    node_set voters = service_voters(recorder, queue, site), reached = 0;
     for (uint32_t peer = 0; peer < recorder->nodes; peer++)
         if (peer == node || (service_runs(recorder, peer, slowly) && service_hears(recorder, peer, node, slowly) &&
                              service_hears(recorder, node, peer, slowly)))
@@ -51,7 +54,7 @@ static bool service_reaches_majority(const struct recorder *recorder, const stru
         return true;
     return queue->replication == REPLICATION_PASSIVE && !queue->quorum &&
            (recorder->scenario->partition_handling == PARTITION_IGNORE ||
-            controllers_suffice(recorder->scenario, queue, reached));
+            controllers_suffice(recorder->scenario, queue, site, reached));
 }
 
 /* `nodes` has a bit for each node that may lead. */
@@ -93,7 +96,7 @@ static node_set nodes_open(const struct recorder *recorder)
 bool service_is_down(const struct recorder *recorder, uint32_t index)
 {
     const struct scenario_queue *queue = &recorder->scenario->queues[index];
-    node_set nodes = queue->replicas & nodes_open(recorder);
+    node_set nodes = recorder_replicas(recorder, index) & nodes_open(recorder);
     if (queue->replication != REPLICATION_ACTIVE)
         return service_state_of(recorder, index, nodes, true) != SERVICE_UP;
     for (uint32_t node = 0; node < recorder->nodes; node++)
@@ -197,8 +200,7 @@ void service_role(struct recorder *recorder, int64_t now_ns, uint32_t queue)
     struct queue_watch *watch = &recorder->watches[queue];
     bool over = now_ns >= recorder->scenario->duration_ns || (recorder->end_ns > 0 && now_ns >= recorder->end_ns);
     service_count(recorder, now_ns, queue);
-    watch->service = service_state_of(recorder, queue, recorder->scenario->queues[queue].replicas,
-                                      recorder->slowdowns == 0);
+    watch->service = service_state_of(recorder, queue, recorder_replicas(recorder, queue), recorder->slowdowns == 0);
     if (recorder->view != VIEW_ALL)
         return;
     bool down = service_is_down(recorder, queue);

@@ -183,11 +183,12 @@ void queue_length_set(struct recorder *recorder, struct queue_length *queue, int
 
 static void queue_length_of_replicas(struct recorder *recorder, struct queue_length *queue, int64_t now_ns)
 {
+    bool adds = recorder->scenario->queues[queue - recorder->queues].writes_one; /* each has other messages */
     uint64_t ready = 0, unacked = 0, held = 0;
     for (uint32_t node = 0; node < recorder->nodes; node++) {
-        ready = MAX(ready, queue->ready_at[node]);
-        unacked = MAX(unacked, queue->unacked_at[node]);
-        held = MAX(held, queue->ready_at[node] + queue->unacked_at[node]);
+        ready = adds ? ready + queue->ready_at[node] : MAX(ready, queue->ready_at[node]);
+        unacked = adds ? unacked + queue->unacked_at[node] : MAX(unacked, queue->unacked_at[node]);
+        held = adds ? ready + unacked : MAX(held, queue->ready_at[node] + queue->unacked_at[node]);
     }
     queue_length_set(recorder, queue, now_ns, ready, unacked, held);
 }

@@ -330,7 +330,7 @@ double stage_confirm_ns(const struct scenario *scenario, const struct scenario_c
 static double overhead_ns(const struct scenario *scenario, const struct scenario_consumer *consumer)
 {
     const struct scenario_queue *input = &scenario->queues[consumer->queue];
-    double copies = input->replication == REPLICATION_ACTIVE ? bits_count(input->replicas) : 1;
+    double copies = queue_writes_all(input) ? bits_count(input->replicas) : 1;
     double store_ns = consumer->store.shared ? 2 * copies * (double)variate_mean(&consumer->store.latency) : 0;
     return store_ns + stage_confirm_ns(scenario, consumer);
 }
@@ -446,7 +446,7 @@ static double usable_share(const struct scenario_queue *queue, double workers, d
 {
     if (queue->is_log) /* the member with the most partitions is the bottleneck */
         return queue->partitions / ceil(queue->partitions / workers) / workers;
-    double copies = queue->replication == REPLICATION_ACTIVE ? bits_count(queue->replicas) : 1;
+    double copies = queue_writes_all(queue) ? bits_count(queue->replicas) : 1;
     return 1 / fmin(copies, copies_max) / (queue->rules.single_active ? workers : 1);
 }
 

@@ -18,6 +18,7 @@
 #include "analysis/result/json.h"
 #include "analysis/text/measure_names.h"
 #include "models/base/units.h"
+#include "sim/scenario/sites.h"
 
 enum { COLUMNS_MAX = 1000, STEPS_MAX = 20000, FLIGHTS_MAX = 600, LOSSES_MAX = 200 };
 enum cell { CELL_EMPTY, CELL_HELD, CELL_REMOVED, CELL_DISCARDED };
@@ -470,7 +471,7 @@ static void parts_write(const struct animation_logs *logs, struct json *json)
         json_open(json, NULL, '[');
         json_string(json, NULL, queue->name);
         json_open(json, NULL, '[');
-        for (node_set left = queue->replicas; left != 0; left &= left - 1)
+        for (node_set left = queue_all_replicas(queue); left != 0; left &= left - 1)
             json_unsigned(json, NULL, nodes_first(left));
         json_close(json, ']');
         json_close(json, ']');

@@ -13,6 +13,7 @@
 #include "analysis/report/sentences/fix_sentence.h"
 #include "analysis/report/sentences/overload_words.h"
 #include "analysis/report/sentences/reasons.h"
+#include "analysis/report/sentences/site_words.h"
 #include "analysis/report/sentences/summary_reasons.h"
 #include "analysis/result/scorecard/job_times.h"
 #include "analysis/text/measure_traits.h"
@@ -110,6 +111,8 @@ static enum rank topic_rank(const struct answer *answer, enum topic_id id, enum 
         return RANK_NONE;
     if (topic_has_failed(answer, id))
         return RANK_FAILED;
+    if ((answer->told >> id & 1) != 0)
+        return RANK_NONE;
     if ((id == STUCK || id == DELIVERY || id == LATE_DELIVERIES) && harm_was_ordered(answer->result, topics[id].proofs))
         return RANK_NONE;
     if (id == DELIVERY && lateness_is_harmless(answer))
@@ -474,12 +477,31 @@ static void single_wait_append(struct page_table *table, struct json_object *res
     }
 }
 
+/* A promotion comes first, with sentences of its own. Topics that fail an expectation still follow with their cause. */
+static void promotion_report(struct answer *answer)
+{
+    char *takeover = takeover_words(answer);
+    if (takeover == NULL)
+        return;
+    guint room = answer->room;
+    answer->room = 3;
+    answer->told = 1 << ERASED | 1 << FORGOTTEN | 1 << DUPLICATED | 1 << PUBLISHING | 1 << DELIVERY |
+                   1 << LATE_CONFIRMS | 1 << LATE_DELIVERIES;
+    answer->severity = harm_kind_named(topics[PUBLISHING].harm)->severity;
+    sentence_take(answer, takeover);
+    sentence_take(answer, unmirrored_words(answer));
+    if (!topic_has_failed(answer, DUPLICATED))
+        sentence_take(answer, repeated_words(answer));
+    answer->room = room;
+}
+
 void run_answers_add(const struct subject *subject, guint room)
 {
     struct json_object *result = subject->result;
     struct answer answer = {.report = subject->report, .result = result, .card = scorecard_read(result), .room = room};
     for (enum topic_id id = 0; id < TOPICS; id++)
         answer.scores[id] = topic_score(&answer, id);
+    promotion_report(&answer);
     enum topic_id first = topic_after(&answer, TOPICS);
     char *fix = room > 1 ? fix_sentence(result) : NULL;
     answer.has_fix = fix != NULL;
@@ -527,7 +549,7 @@ void run_answers_add(const struct subject *subject, guint room)
         overload_report(&answer, overloaded);
     bool waited = was_late(result) || summary_over(result, "outage.consumer_wait").hits > 0;
     if (first == TOPICS && keeps_up && late == NULL && (result_outcome(result) != OUTCOME_FAILED || waited) &&
-        result_kind(result) != RESULT_REPLAY)
+        answer.told == 0 && result_kind(result) != RESULT_REPLAY)
         sentence_take(&answer, harmless_words(&answer));
     answer.room += reserved;
     sentence_take(&answer, bottleneck);

@@ -33,6 +33,7 @@ struct answer {
     guint room;             /* for further sentences */
     enum severity severity; /* of the present topic */
     char *cause;            /* of the previous topic, which is not repeated */
+    unsigned told;          /* bit per topic that the sentences on a promotion have covered */
     bool has_fix;           /* a tested fix ends the summary, and replaces other advice */
 };
 

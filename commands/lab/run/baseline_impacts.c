@@ -22,6 +22,7 @@ static const struct impact {
     {"messages.lost_total", "lost", true},
     {"messages.erased", "erased after processing", false},
     {"messages.forgotten", "forgotten", false},
+    {"rpo", "recovery point (RPO)", false},
     {"messages.failed", "failed publishes", true},
     {"messages.dropped", "dropped", true},
     {"messages.dead_lettered", "dead-lettered", true},

@@ -63,6 +63,12 @@ static struct strengths queue_strengths(const struct scenario *scenario, uint32_
                  "stops waiting for its followers sooner");
     strength_add(&list, is_passive, scenario->partition_handling == PARTITION_PAUSE_MINORITY, "can have two leaders");
     strength_add(&list, is_async, -(double)(queue->ship_every_ns + queue->ship_delay_ns), "replicates later");
+    strength_add(&list, true, bits_count(queue->mirrors), "has fewer replicas in a standby site");
+    strength_add(&list, queue->mirrors != 0, -(double)scenario->standby.delay_ns, "is mirrored later");
+    strength_add(&list, queue->mirrors != 0 && queue->is_log, -(double)scenario->standby.offsets_ns,
+                 "has its offsets mirrored less often");
+    strength_add(&list, queue->replication == REPLICATION_ACTIVE, queue_writes_all(queue),
+                 "stores each message on only one replica");
     strength_add(&list, true, queue->unavailable != UNAVAILABLE_DROP, "drops publishes while it is down");
     strength_add(&list, true, queue->rules.dead_letters, "protects its dead letters less");
     strength_add(&list, queue->rules.dead_letters != DEAD_LETTERS_NONE, queue->delivery_limit != 0,

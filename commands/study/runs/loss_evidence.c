@@ -12,6 +12,7 @@
 #include "models/base/units.h"
 #include "sim/scenario/consumer_type.h"
 #include "sim/scenario/pipeline.h"
+#include "sim/scenario/sites.h"
 #include "sim/scenario/zones.h"
 
 enum {
@@ -45,7 +46,7 @@ static node_set nodes_within_reach(const struct scenario *scenario, const struct
     if (target->kind == SELECT_NODES || target->zone != 0)
         return target->nodes;
     bool is_role = target->kind == SELECT_PRIMARY || target->kind == SELECT_BACKUPS || target->kind == SELECT_REPLICAS;
-    return is_role ? scenario->queues[target->queue].replicas : nodes_below(scenario->node_count);
+    return is_role ? queue_all_replicas(&scenario->queues[target->queue]) : nodes_below(scenario->node_count);
 }
 
 static bool breaks_connection(const struct scenario_fault *fault)
@@ -79,7 +80,7 @@ static bool endangers(const struct world_shape *shape, const struct scenario_fau
         const struct scenario_producer *producer = &scenario->producers[target->client];
         return !producer->confirms && scenario_producer_enters(producer, queue) && breaks_connection(fault);
     }
-    return (nodes_within_reach(scenario, fault) & scenario->queues[queue].replicas) != 0 &&
+    return (nodes_within_reach(scenario, fault) & queue_all_replicas(&scenario->queues[queue])) != 0 &&
            (queue_may_forget(shape, queue) || has_producer(scenario, queue, true));
 }
 

@@ -12,6 +12,7 @@
 #include "commands/study/trace/record_fate.h"
 #include "models/base/units.h"
 #include "models/contract/observed_host.h"
+#include "sim/scenario/sites.h"
 #include "sim/world/guest.h"
 #include "sim/world/real_loss.h"
 
@@ -104,7 +105,8 @@ static bool is_between_nodes(const struct world_shape *shape, const struct event
 
 static bool in_sync_is_whole(const struct world_shape *shape, const struct event *event)
 {
-    return (shape->scenario->queues[event->queue].replicas & ~event->value) == 0;
+    enum site site = scenario_site_of(shape->scenario, event->actor);
+    return (queue_site_replicas(&shape->scenario->queues[event->queue], site) & ~event->value) == 0;
 }
 
 /* Whether an event helps to understand what happened to the message. */

@@ -4,6 +4,7 @@
 
 #include "models/oracle/oracle.h"
 #include "sim/scenario/loading.h"
+#include "sim/scenario/sites.h"
 #include "sim/scenario/tables.h"
 #include "sim/scenario/yaml/line_edits.h"
 #include "sim/scenario/yaml/path.h"
@@ -104,7 +105,7 @@ static void promotions_read(struct loading *loading, const struct tree_node *giv
         return;
     for (const struct scenario_fault *fault = scenario->faults; fault < scenario->faults + scenario->fault_count;
          fault++)
-        if (fault->kind != NULL && fault->kind->checked == STANDS_PROMOTION && !fault_precedes_check(scenario, fault))
+        if (fault_promotes(fault) && !fault_precedes_check(scenario, fault))
             check->promotions++;
     check->promotions = MAX(check->promotions, scenario->standby.promote_ns != 0);
 }

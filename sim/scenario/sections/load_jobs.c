@@ -197,6 +197,7 @@ static void max_stop_check(struct loading *loading, const struct tree_node *root
 {
     const struct scenario *scenario = loading->scenario;
     const struct tree_node *limit = tree_get(tree_get(root, "expect"), "max-stop");
+    limit = limit != NULL ? limit : tree_get(tree_get(root, "expect"), "rto");
     bool busy_in_vain = false;
     for (uint32_t i = 0; i < scenario->consumer_count && scenario->has_job_settings; i++)
         busy_in_vain |= consumer_may_fail(&scenario->consumers[i]);

@@ -120,7 +120,7 @@ bool shape_may_promote(const struct world_shape *shape)
     const struct scenario *scenario = shape->scenario;
     bool promotes = shape_checks(shape) ? scenario->check.promotions > 0 : scenario->standby.promote_ns != 0;
     for (uint32_t i = 0; shape_runs(shape) && i < scenario->fault_count; i++)
-        promotes |= scenario->faults[i].kind->checked == STANDS_PROMOTION;
+        promotes |= fault_promotes(&scenario->faults[i]);
     return promotes && scenario_has_standby(scenario);
 }
 

@@ -25,7 +25,7 @@ static const struct {
 
 static bool needs_store(const struct scenario *scenario, const struct scenario_consumer *consumer)
 {
-    return consumer->store.shared && scenario->queues[consumer->queue].replication == REPLICATION_ACTIVE;
+    return consumer->store.shared && queue_writes_all(&scenario->queues[consumer->queue]);
 }
 
 /* The highest value of the setting in the stores that the design needs; 0: it needs none. */

@@ -17,6 +17,7 @@
 #include "sim/scenario/keys/settings.h"
 #include "sim/scenario/profiles/profile.h"
 #include "sim/scenario/profiles/setting_names.h"
+#include "sim/scenario/sites.h"
 #include "sim/scenario/yaml/value.h"
 
 #define ALIKE 1.25 /* two waits within this factor can both have ended an outage */
@@ -246,7 +247,7 @@ static bool queue_was_down(const struct search *search)
     const GArray *spans = search->run->measures->fault_spans;
     for (guint i = 0; i < spans->len; i++) {
         const struct fault_span *span = &g_array_index(spans, struct fault_span, i);
-        node_set others = search->scenario->queues[outage->queue].replicas;
+        node_set others = queue_all_replicas(&search->scenario->queues[outage->queue]);
         for (uint32_t target = 0; target < MIN(span->target_count, SPAN_TARGETS); target++)
             others &= span->targets[target].actor < NODES_MAX ? ~node_bit(span->targets[target].actor) : others;
         int64_t down_ns = MIN(span->end_ns, outage->end_ns) - MAX(span->begin_ns, outage->start_ns);

@@ -17,7 +17,7 @@ static bool duplicates_are_copies(const struct experiment *experiment, bool priv
                 continue;
             struct client_counts clients = queue_run_clients(&of);
             bool fits = privately ? clients.private_workers > 1 && clients.rejecting == 0 : clients.deduplicating == 0;
-            if (of.scenario->queues[of.queue].replication != REPLICATION_ACTIVE || !fits)
+            if (!queue_writes_all(&of.scenario->queues[of.queue]) || !fits)
                 return false;
             found = true;
         }
@@ -44,15 +44,30 @@ static bool offsets_were_uncommitted(const struct queue_run *of)
     return fits && queue_run_injections(of).count == 0;
 }
 
+/* NULL: workers also repeat messages by themselves. */
+static const char *failover_reason(const struct queue_run *of)
+{
+    const struct scenario *scenario = of->scenario;
+    if (result_value(of->run, "jobs.failed_attempts") > 0 || result_value(of->run, "messages.timed_out") > 0)
+        return NULL;
+    bool all_logs = true;
+    for (uint32_t queue = 0; queue < scenario->queue_count; queue++)
+        all_logs &= scenario->queues[queue].is_log;
+    return !all_logs ? "unmirrored-progress" : scenario->standby.offsets_ns > 0 ? "old-offsets" : "mirrored-commit";
+}
+
 /* What can have repeated the messages of a run. NULL: it is not known. */
 static const char *repetition_reason(const struct queue_run *of)
 {
     const struct scenario *scenario = of->scenario;
+    if (result_value(of->run, "sites.failovers") > 0)
+        return failover_reason(of);
     if (offsets_were_uncommitted(of))
         return "uncommitted";
     bool known = scenario->queue_count == 1 && !scenario->has_logs && scenario->guest == NULL &&
                  !scenario->has_shared_stores && queue_run_is_simulated(of) &&
-                 scenario->queues[0].replication != REPLICATION_ACTIVE;
+                 scenario->queues[0].replication != REPLICATION_ACTIVE &&
+                 !(result_value(of->run, "sites.switchovers") > 0);
     for (uint32_t i = 0; i < scenario->consumer_count; i++)
         known &= scenario->consumers[i].reject_ppm == 0 && scenario->consumers[i].poison_every == 0;
     if (!known || result_value(of->run, "messages.timed_out") > 0)

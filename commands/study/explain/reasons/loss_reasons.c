@@ -3,9 +3,12 @@
  * a message that passes one can still fall into the next. */
 #include "commands/study/explain/reasons/loss_reasons.h"
 
+#include <math.h>
+
 #include "analysis/result/json.h"
 #include "analysis/text/loss_gaps.h"
 #include "commands/study/explain/reasons/queue_run.h"
+#include "sim/scenario/sites.h"
 #include "sim/world/models.h"
 #include "sim/world/shape/shape_risks.h"
 
@@ -23,6 +26,10 @@ static unsigned node_gaps(const struct queue_run *of)
         return gap_if(GAP_UNKNOWN, true);
     const struct scenario_queue *queue = &of->scenario->queues[of->queue];
     struct injections injections = queue_run_injections(of);
+    if (result_value(of->run, "sites.failovers") > 0) { /* what the old site has lost since then is of no account */
+        double gone = queue_run_value(of, "messages.lost_total") + fmax(0, queue_run_value(of, "messages.erased"));
+        return gap_if(gone <= queue_run_value(of, "messages.unmirrored") ? GAP_UNMIRRORED : GAP_UNKNOWN, true);
+    }
     const node_set erased_by[] = {
         [GAP_TRANSIENT_QUEUE] = !queue->durable || queue->in_memory ? injections.crashed : 0,
         [GAP_TRANSIENT_MESSAGES] = queue_run_clients(of).transient > 0 ? injections.crashed : 0,
@@ -31,7 +38,10 @@ static unsigned node_gaps(const struct queue_run *of)
     unsigned gaps = 0;
     node_set erased = 0;
     for (enum loss_gap gap = 0; gap < G_N_ELEMENTS(erased_by); gap++) {
-        gaps |= gap_if(gap, erased_by[gap] == queue->replicas);
+        if (queue->writes_one)
+            gaps |= gap_if(gap == GAP_WIPED ? GAP_ONE_COPY : gap, erased_by[gap] != 0);
+        else
+            gaps |= gap_if(gap, erased_by[gap] == queue->replicas);
         erased |= erased_by[gap];
     }
     bool elected = queue->replication == REPLICATION_PASSIVE && queue_run_value(of, "leader_changes") > 0;
@@ -40,7 +50,8 @@ static unsigned node_gaps(const struct queue_run *of)
     bool early = elected && !split && (queue->confirm_after == CONFIRM_AFTER_PRIMARY || queue->confirms_early);
     bool partly_erased = gaps == 0 && erased != 0 && !(early && injections.count == 1);
     bool other = partly_erased || injections.damaged != 0 || queue->fall_back_ns > 0 || !queue_run_is_simulated(of) ||
-                 queue_run_value(of, "messages.skipped") > 0 || queue->rules.dead_letters;
+                 queue_run_value(of, "messages.skipped") > 0 || queue->rules.dead_letters ||
+                 result_value(of->run, "sites.switchovers") > 0;
     return gaps | gap_if(GAP_EARLY_CONFIRM, early) | gap_if(GAP_TWO_LEADERS, split) |
            gap_if(GAP_UNCLEAN, elected && queue->unclean) | gap_if(GAP_UNKNOWN, other) |
            gap_if(GAP_DROPS, queue->unavailable == UNAVAILABLE_DROP && injections.count > 0);
@@ -220,6 +231,8 @@ static enum loss_gap broker_risk(const struct experiment *experiment, const stru
         return GAP_TRANSIENT_QUEUE;
     if (queue_run_clients(of).transient > 0)
         return GAP_TRANSIENT_MESSAGES;
+    if (scenario_may_fail_over(scenario))
+        return GAP_UNMIRRORED;
     if (is_passive && confirms_early)
         return GAP_EARLY_CONFIRM;
     if (is_passive && scenario->partition_handling == PARTITION_IGNORE)
@@ -227,7 +240,7 @@ static enum loss_gap broker_risk(const struct experiment *experiment, const stru
     if (queue->unclean)
         return GAP_UNCLEAN;
     if (queue_run_injections(of).wiped != 0)
-        return GAP_WIPED;
+        return queue->writes_one ? GAP_ONE_COPY : GAP_WIPED;
     if (!fsync_before_confirm(queue->fsync) && shape_may_crash(experiment->shape, true))
         return GAP_NO_FSYNC;
     if (queue->unavailable == UNAVAILABLE_DROP)

@@ -3,6 +3,8 @@
 
 #include "analysis/measures/censoring/censored_text.h"
 #include "analysis/measures/series/timeline.h"
+#include "models/base/units.h"
+#include "sim/scenario/sites.h"
 
 enum { SAMPLES = 16 }; /* evenly spaced times of an outage */
 
@@ -16,7 +18,7 @@ static node_set voters_of(const struct scenario *scenario, const struct scenario
     if (queue->quorum)
         return queue->replicas;
     bool pauses = scenario->partition_handling != PARTITION_IGNORE && !scenario->fencing;
-    return queue->replication == REPLICATION_PASSIVE && pauses ? nodes_below(scenario->node_count) : 0;
+    return queue->replication == REPLICATION_PASSIVE && pauses ? scenario_site_nodes(scenario, SITE_FIRST) : 0;
 }
 
 /* The most voters that one of them reaches, including itself. The replicas of an active queue need no links. */
@@ -52,6 +54,8 @@ struct majority majority_lost(const struct scenario *scenario, uint32_t queue, c
                               const struct outage *outage)
 {
     if (queue >= scenario->queue_count) /* the outage of producers without a queue of their own */
+        return (struct majority){0};
+    if (measures_get(run, "sites.takeover").value < in_seconds(outage->end_ns)) /* other voters have taken over */
         return (struct majority){0};
     const struct scenario_queue *own = &scenario->queues[queue];
     struct majority majority = {.voters = bits_count(voters_of(scenario, own))};

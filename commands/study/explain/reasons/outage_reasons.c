@@ -73,7 +73,7 @@ static void failover_json(struct json *json, const struct experiment *experiment
             continue;
         const struct failover *failover =
             failover_within(experiment->scenario, run->measures->failovers, queue, outage);
-        if (failover == NULL || outage->censored != 0 ||
+        if (failover == NULL || outage->censored != 0 || !isnan(result_value(run, "sites.takeover")) ||
             !has_single_failure(experiment->scenario, run->measures->fault_spans, outage))
             return;
         int64_t detected_ns = MAX(failover->detected_ns, outage->start_ns);
@@ -122,9 +122,21 @@ static bool lacked_replicas_in_sync(const struct scenario *scenario, const struc
     return result_value(run, fewest) < scenario->queues[queue].min_in_sync && had_leader;
 }
 
+/* Whether most of the longest outage passed before the standby site took over by force. */
+static bool waited_for_promotion(const struct scenario *scenario, const struct run_result *run)
+{
+    uint32_t queue = 0;
+    const struct outage *outage = longest_outage(scenario, run->measures, &queue);
+    double takeover_s = result_value(run, "sites.takeover");
+    return outage != NULL && result_value(run, "sites.failovers") > 0 && takeover_s <= in_seconds(outage->end_ns) &&
+           takeover_s > in_seconds(outage->start_ns + outage->end_ns) / 2;
+}
+
 static const char *publishing_reason(const struct scenario *scenario, const struct run_result *run)
 {
     double outage_s = result_value(run, "outage.publish.longest");
+    if (waited_for_promotion(scenario, run))
+        return "promotion";
     if (outage_s > 0 && majority_of(scenario, run->measures).voters > 0)
         return "no-majority";
     if (outage_s > 0 && lacked_replicas_in_sync(scenario, run))

@@ -18,6 +18,7 @@
 #include "commands/study/explain/reasons/stages_json.h"
 #include "sim/scenario/keys/keys.h"
 #include "sim/scenario/profiles/profile.h"
+#include "sim/scenario/sites.h"
 #include "sim/scenario/variants/scale.h"
 #include "sim/scenario/yaml/path_patterns.h"
 #include "sim/scenario/yaml/tree.h"
@@ -202,6 +203,12 @@ void reasons_json(struct json *json, const struct experiment *experiment)
     stage_reasons_json(json, experiment);
     dependency_reasons_json(json, experiment);
     overload_reason_json(json, experiment);
+    if (scenario_has_standby(experiment->scenario)) {
+        json_open(json, "sites", '{');
+        json_string(json, "first", scenario_site_name(experiment->scenario, SITE_FIRST));
+        json_string(json, "standby", scenario_site_name(experiment->scenario, SITE_STANDBY));
+        json_close(json, '}');
+    }
     if (kills_bypass_detector(experiment))
         json_string(json, "detector", "bypassed");
     json_close(json, '}');
