@@ -119,7 +119,7 @@ char *figure_measure_find(const char *written, bool windowed, char **ret_problem
         return NULL;
     }
     bool is_row = path != NULL && spelled != NULL && (!windowed || row->unit == MEASURE_COUNT);
-    return is_row ? plain_row_path(path) : g_steal_pointer(&path);
+    return is_row ? plain_row_path(written, path) : g_steal_pointer(&path);
 }
 
 GStrv figure_measures_parse(const char *written, bool windowed)

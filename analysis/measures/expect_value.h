@@ -23,7 +23,7 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
                                const struct measures *run);
 /* The measure that a short name with this narrow path means where one measure is needed, as in --measure and tune. The
  * caller frees the path. */
-char *plain_row_path(const char *narrow);
+char *plain_row_path(const char *written, const char *narrow);
 /* Whether an expectation about this queue, or about the whole run, permits some jobs to end this way. */
 bool expectations_permit(const struct scenario *scenario, uint32_t queue, enum job_fate fate);
 /* The same for the key of a kind of harm, and for a queue only. */

@@ -14,6 +14,7 @@
 #include "analysis/measures/messages/groups.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/score_rows.h"
+#include "sim/scenario/yaml/path.h"
 
 #define AVAILABILITY "availability.publish.requests"
 #define LETTER_WAIT "outage.dead_letter_wait"
@@ -536,9 +537,11 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
     return g_str_equal(path, "system.stuck_max") ? sibling_path(expectation, "messages.stuck") : g_strdup(path);
 }
 
-char *plain_row_path(const char *narrow)
+char *plain_row_path(const char *written, const char *narrow)
 {
     g_autofree char *path = g_strdup(narrow);
+    if (path_names_equal(written + path_owner_length(written), PUBLISH_OUTAGE_KEY))
+        return g_steal_pointer(&path);
     const struct scenario_expectation expectation = {.path = path, .plain = true};
     if (is_about(&expectation, "messages.lost"))
         return sibling_path(&expectation, "messages.lost_total");

@@ -204,7 +204,7 @@ static int tune_scenario(const struct scenario *scenario, const GPtrArray *candi
     const struct measure_row *row = NULL;
     g_autofree char *problem = NULL, *found = measure_find(written, &row, &problem);
     g_autofree char *of_short = found != NULL ? measure_spelled_out(written, false) : NULL;
-    g_autofree char *path = of_short != NULL ? plain_row_path(found) : g_strdup(found);
+    g_autofree char *path = of_short != NULL ? plain_row_path(written, found) : g_strdup(found);
     if (path == NULL)
         cli_say(stderr, "crashq: %s: %s\n", option, problem);
     else if (measure_list(row) != MEASURE_ONE)

@@ -89,6 +89,12 @@ def test_a_short_name_covers_delivery_in_measure_too(crashq, name, limit):
     assert float(value) == approx(result["expectations"][0]["actual"] * (100 if "%" in limit else 1), rel=1e-3)
 
 
+def test_publish_outage_covers_only_publishing_in_measure_too(crashq):
+    run(crashq, system({"publish-outage": "1s"}, faults=[{"at": "10s", "kill": "consumer w", "restart": "20s"}]), status=PASS)
+    short, full = (crashq("report", "out/latest", "--measure", name).stdout for name in ("publish-outage", "outage.publish.longest"))
+    assert short == full
+
+
 def test_tune_minimizes_the_outage_of_delivery_too(crashq):
     scenario = system({}, vary={"faults.kill1.restart": ["20s", "5s", "10s"]}, faults=[{"at": "10s", "kill": "consumer w", "restart": "30s"}])
     text = crashq("tune", crashq.write("s.yaml", scenario), "--minimize=max-outage", "--runs=6").stdout
