@@ -28,6 +28,7 @@ if os.environ.get("FULL_SIZE"):
             {"cluster.detector.timeout": "200ms", "cluster.client-detector.timeout": "200ms", "producers.web.connect-timeout": "250ms",
              "consumers.worker.connect-timeout": "250ms"}),
     }
+EVIDENCE = {"the remedy breaks another expectation": 10}  # runs, for a fix that gives no guarantee
 
 
 @pytest.mark.parametrize("name", FIXES)
@@ -37,7 +38,7 @@ def test_the_fix_holds(crashq, name):
     fix = crashq.result()["summary"]["fix"]
     assert settings_of(fix) == wanted
     without_runs = command[:command.index("--runs")] if "--runs" in command else command
-    crashq("run", *without_runs, *arguments_of(fix), "--seed", 1000, "--runs", sized(1, 30))
+    crashq("run", *without_runs, *arguments_of(fix), "--seed", 1000, "--runs", sized(EVIDENCE.get(name, 1), 30))
 
 
 def test_a_change_after_which_the_broker_still_forgets_messages_is_no_fix(crashq):
