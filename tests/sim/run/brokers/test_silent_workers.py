@@ -44,7 +44,7 @@ def test_the_only_worker_loses_all_messages_while_its_node_has_no_power(crashq, 
 @pytest.mark.parametrize("change", ["queues.q.consumer-type=pull", "consumers.w.ack=manual", "consumers.w.connect=n3",
                                     "faults=[{at: 10s, kill: n2, restart: 30s}]", "faults=[{at: 10s, pause: n2, for: 30s}]"])
 def test_nothing_is_lost_without_each_part_of_the_cause(crashq, change: str) -> None:
-    assert run(crashq, ONE_WORKER, change)["messages"]["lost"] == 0
+    assert run(crashq, ONE_WORKER, change, "expect={messages.lost_total: 0}")["messages"]["lost"] == 0
 
 
 def test_the_loss_ends_when_the_route_closes(crashq) -> None:
