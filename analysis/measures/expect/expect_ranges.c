@@ -422,11 +422,14 @@ static double with_silent_group(const struct expect_query *query, GString *why)
 static double with_separate_retries(const struct expect_query *query, GString *why)
 {
     const struct scenario *scenario = query->scenario;
+    /* A real client can have a request under way when a connection ends, even if the simulated one had none. */
+    bool may_retry =
+        scope_value(query, "messages.resent") > 0 || scope_value(query, "availability.publish.connections_lost") > 0;
     for (uint32_t i = 0; i < scenario->producer_count && scenario->has_profile && scenario->broker.name == NULL; i++) {
         const struct scenario_producer *producer = &scenario->producers[i];
         if (!producer->retries_errors || !producer->confirms || producer->attempts_max == 1 ||
             producer->in_flight_max == 1 || !scope_has(query, producer->queue) ||
-            scenario_deduplicates(scenario, producer) || !(scope_value(query, "messages.resent") > 0))
+            scenario_deduplicates(scenario, producer) || !may_retry)
             continue;
         g_autofree char *subject = measures_subject("producers", producer->name);
         bool can_deduplicate = producer->queue < scenario->queue_count && producer->acks == ACKS_AUTO &&

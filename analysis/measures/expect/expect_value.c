@@ -14,7 +14,6 @@
 #include "analysis/measures/messages/groups.h"
 #include "analysis/text/measure_traits.h"
 #include "analysis/text/score_rows.h"
-#include "sim/scenario/yaml/path.h"
 
 #define AVAILABILITY "availability.publish.requests"
 #define LETTER_WAIT "outage.dead_letter_wait"
@@ -540,7 +539,7 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
 char *plain_row_path(const char *written, const char *narrow)
 {
     g_autofree char *path = g_strdup(narrow);
-    if (path_names_equal(written + path_owner_length(written), PUBLISH_OUTAGE_KEY))
+    if (path_matches(written, PUBLISH_OUTAGE_KEY " queues.*." PUBLISH_OUTAGE_KEY))
         return g_steal_pointer(&path);
     const struct scenario_expectation expectation = {.path = path, .plain = true};
     if (is_about(&expectation, "messages.lost"))

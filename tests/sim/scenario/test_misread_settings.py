@@ -62,7 +62,7 @@ def test_attempts_get_no_note_if_nobody_would_expect_more_failures(crashq, setti
 
 def test_a_comparison_names_the_variant_whose_attempts_never_acted(crashq):
     text = (CASES / "attempts.yaml").read_text() + "variants: {timed: {producers.p.deadline: 3s}, patient: {}}\n"
-    assert "s with patient, because 'retry.attempts'" in crashq("compare", crashq.write("s.yaml", text), "--runs", 2, status=1).stdout
+    assert "s with patient, because its client counts only sends" in crashq("compare", crashq.write("s.yaml", text), "--runs", 2, status=1).stdout
 
 
 # ---- zones
