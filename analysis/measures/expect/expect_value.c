@@ -536,9 +536,11 @@ char *expectation_witness_path(const struct scenario *scenario, const struct sce
     return g_str_equal(path, "system.stuck_max") ? sibling_path(expectation, "messages.stuck") : g_strdup(path);
 }
 
-char *plain_row_path(const char *narrow)
+char *plain_row_path(const char *written, const char *narrow)
 {
     g_autofree char *path = g_strdup(narrow);
+    if (path_matches(written, PUBLISH_OUTAGE_KEY " queues.*." PUBLISH_OUTAGE_KEY))
+        return g_steal_pointer(&path);
     const struct scenario_expectation expectation = {.path = path, .plain = true};
     if (is_about(&expectation, "messages.lost"))
         return sibling_path(&expectation, "messages.lost_total");
