@@ -31,7 +31,7 @@ void large_cluster_generate(const struct generator *generator)
     uint32_t own = generator_nodes(generator);
     uint32_t brokers =
         (uint32_t)(g_ascii_strtoull(size, NULL, 10) - g_ascii_strtoull(setting_text(cluster, "controllers"), NULL, 10));
-    if (own < 2 || own >= brokers)
+    if (own < 2 || own >= brokers || setting(cluster, "standby") != NULL)
         return;
     struct tree_node *names = tree_collection(TREE_LIST, at);
     for (uint32_t spare = brokers - own, node = 0; node < brokers; node++) {

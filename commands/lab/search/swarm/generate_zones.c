@@ -6,9 +6,8 @@
 #define ZONES_RANGE "36*-|2|2*3"
 #define LATENCY_RANGE "<1..30>ms|uniform(1ms..<2..60>ms)"
 
-/* Returns false if the key is left out. */
-static bool text_generate(const struct generator *generator, struct tree_node *map, const char *key, const char *range,
-                          uint64_t path)
+bool text_generate(const struct generator *generator, struct tree_node *map, const char *key, const char *range,
+                   uint64_t path)
 {
     path = path_below(path, key, 0);
     struct stream rng = generator_rng(generator, path);
@@ -21,8 +20,12 @@ static bool text_generate(const struct generator *generator, struct tree_node *m
 static void layout_generate(const struct generator *generator, uint64_t path)
 {
     struct tree_node *root = generator->root;
-    if (!text_generate(generator, tree_get(root, "cluster"), "zones", ZONES_RANGE, path))
+    bool has_standby = setting(setting(root, "cluster"), "standby") != NULL;
+    if (!has_standby && !text_generate(generator, tree_get(root, "cluster"), "zones", ZONES_RANGE, path))
         return;
+    for (uint32_t i = 0; i < generator_entries(generator, "queues") && !has_standby; i++)
+        if (!value_is_fixed(tree_entry(root, "queues", i)))
+            text_generate(generator, tree_entry(root, "queues", i), "zone", "10*-|a|b", path_below(path, "queues", i));
     struct tree_node *pairs = tree_collection(TREE_MAP, generator_place(path));
     text_generate(generator, pairs, "default", LATENCY_RANGE, path);
     text_generate(generator, pairs, "a -> b", "2*-|" LATENCY_RANGE, path);
@@ -85,6 +88,6 @@ void zones_generate(const struct generator *generator)
     g_autoptr(GPtrArray) selectors = selectors_list(setting(cluster, "zones"));
     for (guint i = 0; selectors->len > 1 && i < faults->items->len; i++)
         for (const struct fault_kind *const *kind = fault_kinds; *kind != NULL; kind++)
-            if (setting(faults->items->pdata[i], (*kind)->keys[0].name) != NULL)
+            if ((*kind)->checked != STANDS_PROMOTION && setting(faults->items->pdata[i], (*kind)->keys[0].name) != NULL)
                 fault_aim(generator, faults->items->pdata[i], *kind, selectors, path_below(path, "fault", i));
 }

@@ -96,9 +96,17 @@ char *rules_range(const struct generator *generator, const struct key *key, cons
 void key_draw(struct generator *generator, const struct key *key, struct tree_node *map, uint64_t path);
 void keys_generate(struct generator *generator, enum key_place place, struct tree_node *map, uint64_t path);
 
+/* ---- generate_sites.c ---- */
+
+/* Call it after the keys. It invents a standby only if the user has described no cluster, queue or network. */
+void sites_generate(const struct generator *generator);
+
 /* ---- generate_zones.c ---- */
 
-/* Call it after the keys. It invents zones only if the user has described neither the cluster nor the network. */
+/* Draws the value of a key from a range. False: the key is left out. */
+bool text_generate(const struct generator *generator, struct tree_node *map, const char *key, const char *range,
+                   uint64_t path);
+/* Call it after sites_generate(). It invents zones only if the user has described no cluster and no network. */
 void zones_generate(const struct generator *generator);
 
 /* ---- generate_large_cluster.c ---- */

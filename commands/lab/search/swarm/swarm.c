@@ -102,6 +102,7 @@ static struct scenario *attempt_generate(const struct swarm *swarm, struct gener
         generator->root = tree_copy(swarm->fixed);
         if (generator->root->kind == TREE_MAP)
             keys_generate(generator, IN_SCENARIO, generator->root, 0);
+        sites_generate(generator);
         zones_generate(generator);
         large_cluster_generate(generator);
         struct scenario *scenario = scenario_load_bare(swarm->file, generator->root, swarm->sets, &problems);
