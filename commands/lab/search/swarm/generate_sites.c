@@ -46,7 +46,8 @@ static void standby_generate(const struct generator *generator, uint64_t path)
 {
     struct stream rng = generator_rng(generator, path);
     struct place at = generator_place(path);
-    g_autofree char *mirrors = generator_text(generator, generator->check ? MIRRORS_OF_CHECK_RANGE : MIRRORS_RANGE, &rng);
+    g_autofree char *mirrors =
+        generator_text(generator, generator->check ? MIRRORS_OF_CHECK_RANGE : MIRRORS_RANGE, &rng);
     if (mirrors == NULL || generator_gave_up(generator, path) || !may_get_standby(generator))
         return;
     struct tree_node *cluster = tree_get(generator->root, "cluster"), *standby = tree_collection(TREE_MAP, at);
