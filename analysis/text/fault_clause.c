@@ -28,6 +28,7 @@ static const struct {
     {"clock-jump", "the clock of ", "jumped", NULL},
     {"clock-drift", "the clock of ", "began to drift", NULL},
     {"alarm", "", "raised a memory alarm", NULL},
+    {"promote", "", "was promoted", "were promoted"},
     {"overload", "the rate of ", "changed", NULL},
 };
 

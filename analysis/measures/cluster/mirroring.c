@@ -1,5 +1,6 @@
 /* See mirroring.h. The messages that the leaders of a queue have taken are a stack, in the order of their operations. A
- * new leader removes those that it lacks. If it is the first one after a promotion, they are stranded in the old site. */
+ * new leader removes those that it lacks. If it is the first one after a promotion, they are stranded in the old
+ * site. */
 #include "analysis/measures/cluster/mirroring.h"
 
 #include <math.h>

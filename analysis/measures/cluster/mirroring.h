@@ -2,8 +2,8 @@
  *
  * A message is unmirrored if its producer takes it to be safe, and the promoted site does not have the operation that
  * added it. That includes the messages which the old site confirms later, because it does not know of the promotion.
- * The RPO of a failover is the time from the oldest of them to the newest. It is at least the lag of the mirror, so that
- * a quiet moment does not flatter it. */
+ * The RPO of a failover is the time from the oldest of them to the newest. It is at least the lag of the mirror, so
+ * that a quiet moment does not flatter it. */
 #ifndef CRASHQ_MEASURES_MIRRORING_H
 #define CRASHQ_MEASURES_MIRRORING_H
 

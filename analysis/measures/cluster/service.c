@@ -38,7 +38,8 @@ static bool controllers_suffice(const struct scenario *scenario, const struct sc
                                 node_set reached)
 {
     node_set controllers = scenario_site_nodes(scenario, site) & ~nodes_below(scenario_brokers(scenario));
-    return most_of(controllers, reached) && bits_count(queue_site_replicas(queue, site) & reached) >= queue->min_in_sync;
+    return most_of(controllers, reached) &&
+           bits_count(queue_site_replicas(queue, site) & reached) >= queue->min_in_sync;
 }
 
 static bool service_reaches_majority(const struct recorder *recorder, const struct scenario_queue *queue, uint32_t node,

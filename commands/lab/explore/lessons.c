@@ -16,6 +16,7 @@ static const struct lesson {
     {"short-heartbeat", "Short heartbeat", "Pause n1 for a second"},
     {"slow-consumer", "Slow consumer", "Slow down worker.1"},
     {"retry-storm", "Retry storm", "Slow down the database"},
+    {"lost-site", "A lost site", "Destroy zone east"},
 };
 
 bool lesson_exists(const char *name)

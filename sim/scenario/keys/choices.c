@@ -106,6 +106,12 @@ const struct choice choices[] = {
     {IN_QUEUE, "consumer-timeout", CHOICE_DESIGN,
      .up = {"a worker that hangs keeps its messages for longer", "messages.timed_out"},
      .down = {"a slow job is delivered again", "system.stuck_max outage.consumer_wait"}},
+    {IN_STANDBY, "delay", CHOICE_DESIGN, .down = {"the mirror needs the capacity to keep up that closely", "rpo"}},
+    {IN_STANDBY, "offsets", CHOICE_DESIGN, .down = {"the mirror copies offsets more often", DUPLICATES}},
+    /* It has no `finite`: only the user may decide that a failover is automatic, because it gives up messages. */
+    {IN_STANDBY, "promote-after", CHOICE_DESIGN,
+     .up = {"the service is down for longer if a site is lost", "messages.unmirrored"},
+     .down = {"a shorter cut between the sites causes a failover, which gives up messages", WAITS}},
     {IN_SHIP, "every", CHOICE_DESIGN, .order = "0s|*",
      .down = {"replication takes more frames", "jobs.slowest.publishing"}},
     {IN_BATCH, "linger", CHOICE_DESIGN, .order = "0s|*", .down = {"batches are smaller", "jobs.slowest.publishing"}},

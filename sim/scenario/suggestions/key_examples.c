@@ -15,6 +15,8 @@
 #define BOUND PASTE("at the top level", "bindings: " BINDINGS) SECOND_QUEUE
 #define THREE_ZONES PASTE("under cluster", "zones: [a, b, c]")
 #define PASSIVE PASTE("in a queue", "replication: passive")
+#define TWO_SITES PASTE("under cluster", "zones: [east, west]") PASSIVE
+#define STANDBY PASTE("under cluster", "standby: {zone: west}") TWO_SITES
 #define QUORUM PASTE("in a queue", "replication: quorum")
 #define KILL ", kill: n1, restart: 5s"
 
@@ -72,6 +74,14 @@ static const struct example {
 
     {IN_CLUSTER, "nodes", "3", .other_names = "size|servers"},
     {IN_CLUSTER, "zones", "[a, b, c]", .other_names = "multi-az|broker-rack|" ZONE_NAMES},
+    {IN_CLUSTER, "standby", "{zone: west, delay: 2s}",
+     "disaster-recovery|dr|mirrormaker|mirror-maker|geo-replication|cluster-linking|warm-standby|standby-site",
+     .needs = TWO_SITES},
+    {IN_STANDBY, "zone", .value = "west"},
+    {IN_STANDBY, "delay", "5s", .other_names = "lag|replication-lag"},
+    {IN_STANDBY, "offsets", "60s", "sync-group-offsets-interval-seconds|offset-sync",
+     .needs = PASTE("in a queue", "kind: log")},
+    {IN_STANDBY, "promote-after", "30s", .other_names = "auto-failover|failover-after"},
     {IN_CLUSTER, "detector", "{timeout: 1s, misses: 2}",
      .other_names = "heartbeat|heartbeats|heartbeat-interval|failure-detector"},
     {IN_CLUSTER, "client-detector", .value = "{timeout: 5s}"},
@@ -96,6 +106,9 @@ static const struct example {
     {IN_QUEUE, "retention", .value = "{time: 1h, size: 1GiB}"},
     {IN_QUEUE, "replication", .value = "quorum"},
     {IN_QUEUE, "replicas", "3", .other_names = "replication-factor|num-replicas|x-quorum-initial-group-size|ha-params"},
+    {IN_QUEUE, "zone", "b", ZONE_NAMES, .needs = THREE_ZONES},
+    {IN_QUEUE, "nodes", .value = "[n2, n3]"},
+    {IN_QUEUE, "write-to", .value = "first, replication: active"},
     {IN_QUEUE, "confirm-after", .value = "one, replication: passive"},
     {IN_QUEUE, "ship", .value = "{delay: 200ms}, replication: passive-async"},
     {IN_QUEUE, "election", .value = "{on-disconnect: uniform(100ms..600ms)}"},
@@ -217,6 +230,8 @@ static const struct example {
     {IN_FAULT, "power-off", .value = "leader of orders, restart: 10s"},
     {IN_FAULT, "stop", .value = "consumer worker, restart: 10s"},
     {IN_FAULT, "rolling-restart", .value = "all, restart: 5s, gap: 10s"},
+    {IN_FAULT, "promote", "zone west", "switchover|failover|failback", .needs = STANDBY},
+    {IN_FAULT, "force", "true, promote: zone west", .needs = STANDBY},
     {IN_FAULT, "pause", "leader of orders, for: 8s", .other_names = "freeze|hang|gc|gc-pause"},
     {IN_FAULT, "disconnect", .value = "consumer worker"},
     {IN_FAULT, "grace", .value = "30s, stop: program"},

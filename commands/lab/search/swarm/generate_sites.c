@@ -1,5 +1,5 @@
-/* Gives some of the swarm's scenarios a standby site, and adds promotions to each scenario that has one. This runs after
- * the other keys have been drawn, so it does not affect their values. */
+/* Gives some of the swarm's scenarios a standby site, and adds promotions to each scenario that has one. This runs
+ * after the other keys have been drawn, so it does not affect their values. */
 #include "commands/lab/search/swarm/generator.h"
 
 #define MIRRORS_RANGE "42*-|1|2|4*3"
