@@ -25,9 +25,11 @@ variants:
   # The last two have one broker in each site, so their confirms wait for no local follower.
   fallback:
     queues: {orders: {replication: fallback, nodes: [n1, n4]}}
-  both-sites:
+  both:
     queues: {orders: {replication: active, nodes: [n1, n4]}}
     consumers: {worker: {dedupe: {shared: true}}}
+
+vary: {faults: [none, site-destroyed, site-returns, sites-cut, switchover]}
 
 # Before east fails, the workers stall, so that there is a backlog to lose.
 fault-sets:

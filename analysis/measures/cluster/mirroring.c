@@ -155,12 +155,16 @@ void mirroring_placed(struct recorder *recorder, int64_t now_ns, const struct ob
 void mirroring_appended(struct recorder *recorder, int64_t now_ns, const struct observation *seen)
 {
     struct mirroring *mirroring = recorder->mirroring;
+    struct mirrored_queue *queue = &mirroring->queues[seen->queue];
+    struct observed_operation operation = operation_decode(seen);
     const struct producer_record *producer = recorder_record(recorder, &seen->message);
+    if (operation.id != 0) { /* the first term begins without an operation of its own */
+        queue->last_term[seen->actor] = operation.term;
+        queue->term = MAX(queue->term, operation.term);
+    }
     if (producer == NULL || message_deaths(&seen->message) > 0 ||
         recorder->watches[seen->queue].role[seen->actor] != ROLE_PRIMARY)
         return;
-    struct mirrored_queue *queue = &mirroring->queues[seen->queue];
-    struct observed_operation operation = operation_decode(seen);
     uint32_t record = (uint32_t)(producer - recorder->producers);
     uint64_t sequence = seen->message.sequence;
     const struct unconfirmed *earlier = unconfirmed_find(mirroring, record, sequence);

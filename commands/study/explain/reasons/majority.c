@@ -3,7 +3,7 @@
 
 #include "analysis/measures/censoring/censored_text.h"
 #include "analysis/measures/series/timeline.h"
-#include "models/base/units.h"
+#include "analysis/text/numbers.h"
 #include "sim/scenario/sites.h"
 
 enum { SAMPLES = 16 }; /* evenly spaced times of an outage */
@@ -56,7 +56,7 @@ struct majority majority_lost(const struct scenario *scenario, uint32_t queue, c
     if (queue >= scenario->queue_count) /* the outage of producers without a queue of their own */
         return (struct majority){0};
     if (measures_get(run, "sites.takeover").value <
-        (double)outage->end_ns / NS_PER_S) /* other voters have taken over */
+        in_seconds(outage->end_ns)) /* other voters have taken over */
         return (struct majority){0};
     const struct scenario_queue *own = &scenario->queues[queue];
     struct majority majority = {.voters = bits_count(voters_of(scenario, own))};
