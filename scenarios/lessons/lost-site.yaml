@@ -2,7 +2,7 @@ name: A whole site is destroyed. What does a standby save?
 description: >
   West mirrors east with a lag of one second, and takes over when it has not reached east for two seconds. The service
   returns, but the messages of the last second are not in west, and those that the worker had not reached are lost.
-  Writing each message to both sites loses nothing, but every confirm waits for the distant site.
+  Writing each message to both sites loses nothing, but doubles the traffic, and the worker must recognise second copies.
 duration: 12s
 drain: {for: 20s, heal: none}
 measures: {deadline: 10s}

@@ -11,7 +11,7 @@
 enum forgetting_end {
     FORGETTING_LOST,      /* they count in `messages.lost_total` */
     FORGETTING_PROCESSED, /* they count in `messages.forgotten` */
-    FORGETTING_RESTORED,  /* a replica has restored them to a majority, so they count in neither */
+    FORGETTING_RESTORED,  /* a majority or a promoted site has them after all, so they count in neither */
 };
 
 /* The messages of one queue that one event took from the broker, and that had the same end. */
@@ -34,6 +34,7 @@ struct measured_run;
 void forgotten_breach(struct recorder *recorder, const struct history_event *event);
 /* After a breach, a node has received a copy of this message. */
 void forgotten_copy_added(struct recorder *recorder, const struct message *message, const struct ledger_entry *entry);
+void forgotten_promoted(struct recorder *recorder);    /* a queue with a standby has a new leader */
 void forgotten_copies_lost(struct recorder *recorder); /* after a crash or a recovery */
 /* The run is over, and this message counts as lost. `route` is its queue. */
 void forgotten_mark_lost(struct forgotten *forgotten, const struct message *message);

@@ -262,7 +262,7 @@ static char *balance_words(const struct decision *decision, const struct standin
 /* Variants with the same balance share a clause. The table has those beyond the first few. */
 static void others_append(GString *text, const struct decision *decision, const struct standing *best)
 {
-    enum { CLAUSES_MAX = 3 };
+    enum { CLAUSES_MAX = 4 };
     g_autoptr(GPtrArray) told = g_ptr_array_new_with_free_func(g_free);
     FOR_STANDINGS(one, decision) {
         g_autofree char *own = one->chosen ? NULL : balance_words(decision, one, best, 1);

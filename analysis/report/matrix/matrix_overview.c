@@ -77,6 +77,20 @@ static void count_row_add(struct overview *overview, const char *name, cell_test
     row_add(overview, name, cells, always);
 }
 
+static void rpo_add(struct overview *overview)
+{
+    GPtrArray *cells = g_ptr_array_new();
+    for (guint variant = 0; variant < overview->matrix->variants; variant++) {
+        double most_s = 0;
+        for (guint set = 0; set < overview->matrix->sets; set++)
+            most_s =
+                fmax(most_s, scorecard_stored(matrix_point(overview->matrix, set, variant)).scores[SCORE_RPO].worst);
+        g_autofree char *seconds = matrix_seconds_words(most_s);
+        g_ptr_array_add(cells, most_s > 0 ? g_strconcat(seconds, " s", NULL) : g_strdup("–"));
+    }
+    row_add(overview, "worst RPO of a failover", cells, false);
+}
+
 static void loss_add(struct overview *overview)
 {
     overview->topic = "Loss";
@@ -85,6 +99,7 @@ static void loss_add(struct overview *overview)
     count_row_add(overview, "forgot ones that workers had", only_forgets, MATRIX_FORGOTTEN, false);
     if (matrix_has_waits(overview->matrix))
         count_row_add(overview, "can lose them, by the settings", may_lose, MATRIX_LOST, true);
+    rpo_add(overview);
     count_row_add(overview, "duplicated them", occurs, MATRIX_DUPLICATED, true);
     count_row_add(overview, "reordered them", occurs, MATRIX_REORDERED, false);
     count_row_add(overview, "dropped them", occurs, MATRIX_DROPPED, false);

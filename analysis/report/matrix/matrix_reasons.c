@@ -16,6 +16,7 @@ static const struct cause_words {
     const char *predicate; /* after the name of the only one */
 } causes[] = {
     {"detector.", "heartbeats", " waits for heartbeats"},
+    {"promote-after", "the delay of the failover", " waits for its failover"},
     {"heartbeat", "heartbeats", " waits for heartbeats"},
     {"election.", "election delay", "'s election"},
     {"prefetch", "round trips", " needs a round trip per job"},
@@ -93,6 +94,8 @@ static const char *measured_reason(const struct fault_matrix *matrix, guint set,
     if (field_is(point, "reasons.publishing", "no-majority"))
         return field_number(point, "reasons.majority.connected") > 0 ? "no majority until the repair"
                                                                      : "no node until the repair";
+    if (field_is(point, "reasons.publishing", "promotion"))
+        return "waiting for the promotion";
     if (field_is(point, "reasons.publishing", "min-in-sync"))
         return "too few replicas (min-in-sync)";
     if (field_is(point, "reasons.publishing", "follower"))
@@ -132,6 +135,8 @@ static char *harm_reason(const struct fault_matrix *matrix, guint set)
     static const char *const reasons[][2] = {{"early-confirm", "confirms before copying"},
                                              {"no-fsync", "confirms before the fsync"},
                                              {"wiped", "no copy was left"},
+                                             {"unmirrored", "the standby lags (standby.delay)"},
+                                             {"one-copy", "one copy (write-to: first)"},
                                              {"auto-ack", "deletes on delivery (ack: auto)"},
                                              {"no-confirms", "no confirms"},
                                              {"two-leaders", "two leaders"}};

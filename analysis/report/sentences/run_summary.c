@@ -521,6 +521,7 @@ void run_answers_add(const struct subject *subject, guint room)
     struct json_object *of_queue = failed_on_time(result, "queues.**");
     bool of_some_jobs = path_matches(field_text(failed_on_time(result, "**"), "text"), "producers.**");
     unexplained &= late == NULL || fate_of(late) == fates;
+    unexplained &= answer.told == 0;
     unexplained &= !of_some_jobs; /* the times of all jobs would point to other ones */
     char *time_spent = of_queue != NULL || (unexplained && was_late(result)) ? time_spent_sentence(result) : NULL;
     char *branch = branch_words(of_queue);

@@ -31,7 +31,8 @@ char *injected_word(const struct scenario *scenario, const struct run_result *re
     for (guint fault = 0, listed = 0; fault < scenario->fault_count; fault++) {
         if (!fault_is_further_part(scenario, fault))
             word[listed++] = '0';
-        if (result->faults[fault].injected)
+        /* A design without a standby has nothing to promote, and still meets the other faults of a comparison. */
+        if (result->faults[fault].injected || result->faults[fault].reason == SKIP_ONE_SITE)
             word[listed - 1] = '1';
     }
     return word;
