@@ -6,7 +6,8 @@ const { PHONE, exploreStart } = require("./tools.js");
 const { launch, press, settled, shows, siteStart } = require("./web_tools.js");
 
 const SCREENS = { laptop: { width: 1366, height: 768 }, phone: PHONE };
-const LESSONS = ["1 Active or passive", "2 A confirm can lie", "3 Split brain", "4 Short heartbeat", "5 Slow consumer", "6 Retry storm"];
+const LESSONS = ["1 Active or passive", "2 A confirm can lie", "3 Split brain", "4 Short heartbeat", "5 Slow consumer", "6 Retry storm",
+  "7 A lost site"];
 const FILES = [["cases/zones-pipeline.yaml", "checkout"], ["../../scenarios/questions/acks-1-or-all.yaml", "acks=1"],
   ["../../scenarios/questions/killed-worker.yaml", "Kafka group"], ["cases/large.yaml", "64 nodes"]];
 
