@@ -25,7 +25,7 @@ variants:
   # The last two have one broker in each site, so their confirms wait for no local follower.
   fallback:
     queues: {orders: {replication: fallback, nodes: [n1, n4]}}
-  both:
+  both-sites: # its workers need a store to recognise second copies, and here that store never fails
     queues: {orders: {replication: active, nodes: [n1, n4]}}
     consumers: {worker: {dedupe: {shared: true}}}
 

@@ -6,6 +6,7 @@
 #include <math.h>
 
 #include "analysis/measures/measures_parts.h"
+#include "analysis/measures/messages/forgotten.h"
 #include "models/contract/observed_nodes.h"
 
 struct taken {
@@ -84,6 +85,13 @@ void mirroring_free(struct mirroring *mirroring)
 
 /* ---- during the run ---- */
 
+static struct message message_of(const struct recorder *recorder, uint32_t record, uint64_t sequence)
+{
+    const struct producer_record *producer = &recorder->producers[record];
+    return (struct message){
+        .producer = recorder->nodes + producer->client, .sequence = sequence, .route = (uint16_t)producer->queue};
+}
+
 static void unmirrored_count(struct recorder *recorder, uint32_t record, uint64_t sequence, int64_t taken_ns)
 {
     const struct producer_record *producer = &recorder->producers[record];
@@ -92,8 +100,7 @@ static void unmirrored_count(struct recorder *recorder, uint32_t record, uint64_
     *span = (struct time_span){MIN(span->start_ns, taken_ns), MAX(span->end_ns, taken_ns)};
     mirroring->rpo_ns = MAX(mirroring->rpo_ns, span->end_ns - span->start_ns);
     producer->traffic->counts.unmirrored++;
-    struct message message = {
-        .producer = recorder->nodes + producer->client, .sequence = sequence, .route = (uint16_t)producer->queue};
+    struct message message = message_of(recorder, record, sequence);
     traffic_witness(producer->traffic, WITNESS_UNMIRRORED, taken_ns, &message);
 }
 
@@ -137,6 +144,11 @@ static void leader_begins(struct recorder *recorder, struct mirrored_queue *queu
             g_hash_table_remove(recorder->mirroring->unconfirmed, waiting);
     }
     g_array_set_size(queue->taken, kept);
+    for (guint i = 0; is_promoted && recorder->forgotten != NULL && i < kept; i++) {
+        const struct taken *taken = &g_array_index(queue->taken, struct taken, i);
+        struct message message = message_of(recorder, taken->record, taken->sequence);
+        forgotten_mark_restored(recorder->forgotten, &message);
+    }
 }
 
 void mirroring_placed(struct recorder *recorder, int64_t now_ns, const struct observation *seen)

@@ -152,16 +152,11 @@ void forgotten_copy_added(struct recorder *recorder, const struct message *messa
         suspect->end = FORGETTING_RESTORED;
 }
 
-/* The oracle counts only the copies in the site that serves. */
-void forgotten_promoted(struct recorder *recorder)
+void forgotten_mark_restored(struct forgotten *forgotten, const struct message *message)
 {
-    for (guint i = 0; recorder->forgotten != NULL && i < recorder->forgotten->suspects->len; i++) {
-        struct suspect *suspect = recorder->forgotten->suspects->pdata[i];
-        const struct ledger_entry *entry = holdings_entry(recorder, &suspect->message);
-        if (entry != NULL && (entry->flags & LEDGER_COMPLETED) == 0 &&
-            broker_has(recorder, suspect->message.route, entry))
-            suspect->end = FORGETTING_RESTORED;
-    }
+    struct suspect *suspect = suspect_find(forgotten, message);
+    if (suspect != NULL)
+        suspect->end = FORGETTING_RESTORED;
 }
 
 /* The oracle reports a message only once, so no breach shows that a restored message was forgotten again. */

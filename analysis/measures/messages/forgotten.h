@@ -34,8 +34,9 @@ struct measured_run;
 void forgotten_breach(struct recorder *recorder, const struct history_event *event);
 /* After a breach, a node has received a copy of this message. */
 void forgotten_copy_added(struct recorder *recorder, const struct message *message, const struct ledger_entry *entry);
-void forgotten_promoted(struct recorder *recorder);    /* a queue with a standby has a new leader */
 void forgotten_copies_lost(struct recorder *recorder); /* after a crash or a recovery */
+/* A promoted site has this message. The oracle counts only the copies in the site that serves. */
+void forgotten_mark_restored(struct forgotten *forgotten, const struct message *message);
 /* The run is over, and this message counts as lost. `route` is its queue. */
 void forgotten_mark_lost(struct forgotten *forgotten, const struct message *message);
 void forgotten_close(struct recorder *recorder); /* after all lost messages are marked */

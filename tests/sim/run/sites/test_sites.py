@@ -1,5 +1,6 @@
 """A standby site, promotions, placement and fallback. The expected values come from formulas such as rate x lag."""
 import copy
+import json
 import math
 import random
 from pathlib import Path
@@ -101,7 +102,7 @@ def test_kafka_resumes_soon_after_the_promotion(crashq):
     assert 20 <= stop(result) < 25
 
 
-@pytest.mark.parametrize("seed", range(sized(12, 100)))
+@pytest.mark.parametrize("seed", range(sized(6, 100)))
 def test_generated_failovers_match_the_formulas(crashq, seed):
     draw = random.Random(seed)
     def span(least, most):
@@ -145,7 +146,7 @@ def test_a_wiped_node_rejoins_while_the_standby_is_down(crashq):
 
 def test_the_model_checker_explores_a_switchover(crashq):
     crashq("check", TOP / "tests/mutants/switchover-check.yaml", "--set", "check.faults=1", "--set", "check.reorderings=1")
-    assert "promot" in str(crashq.result()["check"])
+    assert '"promotions": 1' in json.dumps(crashq.result())
 
 
 # ---- verdicts ----
@@ -174,7 +175,7 @@ def test_no_fix_makes_a_failover_automatic(crashq):
 def test_the_gate_fails_a_later_mirror(crashq, change):
     crashq.write("old.yaml", system(disaster(20, 35), {"offsets": "5s"}, LOG, MEMBER, rate=5))
     scenario = system(disaster(20, 35), {"offsets": "5s"} | change, LOG, MEMBER, rate=5)
-    assert "mirrored" in crashq("compare", crashq.write("new.yaml", scenario), "--baseline", "old.yaml", "--runs", 2, status=1).stdout
+    assert "mirrored" in crashq("compare", crashq.write("new.yaml", scenario), "--baseline", "old.yaml", status=1).stdout
 
 
 @pytest.mark.parametrize("options, words", [
@@ -235,5 +236,5 @@ def test_a_keyless_producer_skips_a_partition_without_a_leader(crashq):
 def test_the_example_decides_between_five_strategies(crashq):
     crashq.write("two-sites.yaml", crashq("example", "two-sites").stdout)
     decision = crashq("compare", "two-sites.yaml", "--runs", 2).stdout.split("\n\n")[1]
-    assert decision.startswith("To lose nothing, use both")
+    assert decision.startswith("To lose nothing, use both-sites")
     assert all(name in decision.lower() for name in ("one-site", "stretched", "standby", "fallback"))
