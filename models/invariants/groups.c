@@ -43,11 +43,11 @@ static uint64_t stored_generation(const struct step_check *check)
     return note_find(check, NOTE_GENERATION, 0)->note.generation;
 }
 
-/* During an orderly stop, a coordinator can reload the stored members without an observation. */
+/* While it hands over, a coordinator can reload the stored members without an observation. */
 static bool is_current(const struct step_check *check, struct group_request request)
 {
     bool known = object_find(check, &check->replica->group.members, request.member_id) != NULL;
-    return (known || check->node->stops) && request.generation >= stored_generation(check);
+    return (known || check->node->hands_over) && request.generation >= stored_generation(check);
 }
 
 static void commit_written(const struct step_check *check, const struct stored_note *stored)
@@ -224,7 +224,7 @@ static void stable_judge(const struct step_check *check, uint16_t slot)
 {
     const struct broker_input *in = check->step->in;
     if (in->kind != INPUT_FRAME || in->connection != slot || in->frame.kind != FRAME_HEARTBEAT ||
-        group_request_decode(&in->frame).in_order || check->node->stops)
+        group_request_decode(&in->frame).in_order || check->node->hands_over)
         return;
     struct group_request heartbeat = group_request_decode(&in->frame);
     JUDGE(check, STABLE, is_current(check, heartbeat) && !check->replica->group.rebalances, slot_actor(check, slot),

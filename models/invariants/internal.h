@@ -104,6 +104,7 @@ struct tracked_node {
     uint8_t continues;     /* it has put work off */
     uint8_t drains;        /* frames to clients may still wait for a window that is free again */
     uint8_t stops;
+    uint8_t hands_over; /* since its boot: for a stop, or for a switchover */
     uint8_t reserved;
 };
 

@@ -47,8 +47,8 @@ void damage_terms_known(struct node *node, uint16_t queue)
 {
     struct replica *replica = replica_at(node, queue);
     if (replica->view.term == 0)
-        replica->view =
-            (struct passive_view){.term = 1, .leader = replica->settings.first, .in_sync = replica->settings.replicas};
+        replica->view = (struct passive_view){
+            .term = 1, .leader = replica->settings.first, .in_sync = replica->settings.replicas & ~nodes_standby(node)};
     if (replica->term_seen == 0)
         replica->term_seen = 1;
     remotes_notify(node, queue, NOTICE_JOIN);
@@ -71,7 +71,7 @@ node_set damage_last_copies(struct step *step, uint16_t queue)
 {
     struct replica *replica = replica_at(step->node, queue);
     damage_report_loss(step, queue, &replica->damage);
-    return replica->settings.replicas & ~(replica->damage.blank | replica->view.in_sync);
+    return replica->settings.replicas & nodes_of_own_site(step->node) & ~(replica->damage.blank | replica->view.in_sync);
 }
 
 void damage_judge(struct step *step, uint16_t queue)
