@@ -105,7 +105,6 @@ struct tracked_node {
     uint8_t drains;        /* frames to clients may still wait for a window that is free again */
     uint8_t stops;
     uint8_t hands_over; /* since its boot: for a stop, or for a switchover */
-    uint8_t reserved;
 };
 
 /* The term, vote and view of the last VIEW or RAFT_VOTE record. */

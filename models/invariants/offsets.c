@@ -5,6 +5,7 @@
  *   term 1   a  b  c        A record is named by its term and offset. A term begins at an offset, behind a record of
  *   term 2         x  y     an earlier term. So the leader of term 3 has a, b, x and z.
  *   term 3            z */
+#include "models/contract/sites.h"
 #include "models/invariants/internal.h"
 
 #define TERM_SHIFT 40
@@ -169,7 +170,9 @@ static void seek_judge(const struct step_check *check, uint16_t slot, struct fet
                        struct fetch_reply answer)
 {
     uint64_t start = check->replica->span.start, end = check->replica->span.end, offset = request.offset;
-    if ((request.flags & FETCH_DETECTS) && request.term != 0) {
+    bool is_foreign = check->config->topic.mirrored && /* a mirror translates an offset of the other site */
+                      promotion_of_term(request.term) < promotion_of_term(check->replica->term);
+    if (((request.flags & FETCH_DETECTS) || is_foreign) && request.term != 0) {
         uint64_t truncated = term_end(check, request.term);
         offset = truncated < offset ? truncated : offset;
     }

@@ -76,7 +76,7 @@ static void queue_damaged(const struct oracle *oracle, uint16_t queue, uint16_t 
     damage->exposed = 1;
     /* A node with a new disk cannot know that it had an old one. */
     damage->must_report = is_replicated(state) && properties_has(state->config.promised, PROPERTY_DURABILITY) &&
-                          damage->awaited == damage->unsound;
+                          damage->awaited == damage->unsound && !queue_awaits_site(state);
     properties_remove(&state->config.promised, PROPERTY_DURABILITY);
     if (is_replicated(state))
         properties_drop(&state->config.promised, PROMISES_OF_HISTORY);
@@ -223,7 +223,7 @@ static void queue_review(struct judgement *judgement, uint16_t queue, bool calm)
     bool open =
         (loss_is_silent(damage) || repairable != 0) && properties_has(state->config.promised, PROPERTY_LEADER_RETURNS);
     bool review = judgement->seen->kind == OBSERVE_REVIEW;
-    if (!open || !calm || (review && state->progress != 0)) {
+    if (!open || !calm || (review && state->progress != 0) || queue_awaits_empty_site(judgement->oracle, state)) {
         damage->overdue = 0;
         return;
     }
