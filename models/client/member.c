@@ -160,8 +160,9 @@ static void share_change(struct step *step, uint32_t partition)
                     (struct observed_seek){.cause = SEEK_AS_ASKED, .offset = share->polled.offset});
         share->fetched = share->polled;
         share->committed = share->polled.offset;
+        bool has_failed_over = member_config(client)->is_mirrored && step->in->now_ns > 0;
         if (member_config(client)->begins_at_end)
-            share->resets = share->polled.offset == 0 && member_of(client)->generation > 1;
+            share->resets = share->polled.offset == 0 && (member_of(client)->generation > 1 || has_failed_over);
         share_ask(client, partition);
         return;
     }

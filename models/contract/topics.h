@@ -67,7 +67,8 @@ struct member_config {
     uint8_t surveys : 1;       /* `recovery: librdkafka`, in a run (models/client/member_discovery.h) */
     uint8_t abandons;          /* ... in a check with time-outs: it may end its session while it lacks a coordinator */
     uint8_t is_new : 1;        /* its group is, so its first commit comes after a whole interval */
-    uint8_t begins_at_end : 7; /* of a partition without a commit. In the first generation, that is offset 0 */
+    uint8_t is_mirrored : 1;   /* a failover can give it a group that begins again with the first generation */
+    uint8_t begins_at_end : 6; /* of a partition without a commit. In the first generation, that is offset 0 */
 };
 static_assert(sizeof(struct member_config) == 48, "no padding in stored structs");
 

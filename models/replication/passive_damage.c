@@ -71,7 +71,8 @@ node_set damage_last_copies(struct step *step, uint16_t queue)
 {
     struct replica *replica = replica_at(step->node, queue);
     damage_report_loss(step, queue, &replica->damage);
-    return replica->settings.replicas & nodes_of_own_site(step->node) & ~(replica->damage.blank | replica->view.in_sync);
+    return replica->settings.replicas & nodes_of_own_site(step->node) &
+           ~(replica->damage.blank | replica->view.in_sync);
 }
 
 void damage_judge(struct step *step, uint16_t queue)

@@ -156,7 +156,8 @@ static void partition_taken(const struct reading *reading)
     share->owner = reading->actor;
     share->generation = generation;
     share->position = seek.offset;
-    share->unplaced = reading->config->begins_at_end && seek.offset == 0 && generation > 1;
+    share->unplaced =
+        reading->config->begins_at_end && seek.offset == 0 && (generation > 1 || reading->config->is_mirrored);
 }
 
 /* With a stable history, a member moves only after retention, without a commit, or at a deposed leader. */

@@ -85,7 +85,7 @@ void routes_stepped(struct simulator *sim, uint32_t actor, const struct action *
     }
 }
 
-/* A balancer and Kafka's metadata choose the node themselves, among sites_client_brokers(). */
+/* A balancer and a client's metadata choose the node themselves, among sites_client_brokers(). */
 bool routes_permit(struct simulator *sim, const struct due *due, struct action *action)
 {
     if (action->kind == ACTION_TIMER && action->argument == TIMER_RECONNECT && !shape_is_node(sim->shape, due->actor) &&

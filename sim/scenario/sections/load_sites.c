@@ -28,6 +28,8 @@ void load_standby(struct loading *loading, const struct tree_node *root)
     uint32_t zone = name != NULL ? zone_named(loading, name, value->at) : UINT32_MAX;
     if (zone == UINT32_MAX)
         return;
+    if (scenario->standby.offsets_ns < 0) /* the word "never" is read as all bits */
+        scenario->standby.offsets_ns = NS_NEVER;
     scenario->standby.zone = (uint8_t)zone;
     scenario->standby.nodes = zone_nodes(scenario, zone);
     const char *own = scenario_has_standby(scenario) ? site_lack(scenario, SITE_STANDBY) : "broker";

@@ -5,6 +5,7 @@
 
 #include "models/base/units.h"
 #include "sim/scenario/changing_load.h"
+#include "sim/scenario/sites.h"
 #include "sim/world/shape/client_setup.h"
 #include "sim/world/shape/shape_risks.h"
 #include "sim/world/shape/shape_sizes.h"
@@ -75,7 +76,8 @@ struct member_config shape_member_config(const struct world_shape *shape, const 
         .commits_by_timer = member->commits_by_timer,
         .resets_to_latest = member->resets_to_latest,
         .is_new = member->new_group,
-        .begins_at_end = member->resets_to_latest && member->new_group,
+        .is_mirrored = scenario_has_standby(scenario),
+        .begins_at_end = member->resets_to_latest && (member->new_group || scenario->standby.offsets_ns == NS_NEVER),
         .detects_truncation = !member->ignores_truncation,
         .surveys = timed && member->surveys,
         .abandons = !timed && member->surveys && scenario->check.timeouts > 0,

@@ -67,7 +67,7 @@ static void standby_generate(const struct generator *generator, uint64_t path)
     text_generate(generator, standby, "delay", "-|2*<1..100>ms|2*<100..2000>ms", path);
     text_generate(generator, standby, "promote-after", "3*-|<200..5000>ms", path);
     if (setting_occurs(setting(generator->root, "queues"), "partitions"))
-        text_generate(generator, standby, "offsets", "-|<50..3000>ms", path);
+        text_generate(generator, standby, "offsets", "3*-|3*<50..3000>ms|never", path);
 }
 
 /* The name of a zone outside the standby. NULL: the zones are not written as a mapping. */

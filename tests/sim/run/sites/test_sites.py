@@ -92,6 +92,14 @@ def test_old_offsets_repeat_work(crashq, at, repeated):
     assert repeated <= result["messages"]["duplicated"] <= repeated + 10
 
 
+@pytest.mark.parametrize("reset, harm", [("earliest", "duplicated"), ("latest", "lost_total")])
+def test_offset_reset_decides_if_offsets_are_never_mirrored(crashq, reset, harm):
+    faults = [{"at": "15s", "stall": "consumer worker", "for": "20s"}, *disaster(25, 35)]
+    result = run(crashq, system(faults, {"offsets": "never"}, LOG, MEMBER | {"offset-reset": reset}))
+    assert result["messages"][harm] >= (50 * 15 if reset == "earliest" else 50 * 10) - 5
+    assert result["messages"]["duplicated" if reset == "latest" else "skipped"] == 0
+
+
 def test_kafka_resumes_soon_after_the_promotion(crashq):
     scenario = system(disaster(90, 110), {"offsets": "60s"}, {"replicas": 3, "partitions": 3, "min-in-sync": 2},
                       {"commit": "auto"}, profile="kafka-4", duration="150s")
