@@ -149,6 +149,14 @@ void member_task_end(struct step *step, enum task_outcome outcome)
 
 /* ---- partitions come and go ---- */
 
+/* The members of a new group begin at offset 0 in its first generation. A failover restarts all members. */
+static bool may_lack_commit(const struct client *client)
+{
+    const struct member_config *config = member_config(client);
+    bool has_restarted = member_of(client)->id != member_id(client->config.actor, 0);
+    return (config->is_new && member_of(client)->generation > 1) || (config->is_mirrored && has_restarted);
+}
+
 static void share_change(struct step *step, uint32_t partition)
 {
     struct client *client = step->client;
@@ -160,9 +168,8 @@ static void share_change(struct step *step, uint32_t partition)
                     (struct observed_seek){.cause = SEEK_AS_ASKED, .offset = share->polled.offset});
         share->fetched = share->polled;
         share->committed = share->polled.offset;
-        bool has_failed_over = member_config(client)->is_mirrored && step->in->now_ns > 0;
         if (member_config(client)->begins_at_end)
-            share->resets = share->polled.offset == 0 && (member_of(client)->generation > 1 || has_failed_over);
+            share->resets = share->polled.offset == 0 && may_lack_commit(client);
         share_ask(client, partition);
         return;
     }

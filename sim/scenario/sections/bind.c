@@ -162,7 +162,8 @@ static char *bound_text(const struct key *key, uint64_t bound)
 /* The words that a number may be replaced by: ", or any". */
 static char *words_text(const struct key *key)
 {
-    g_auto(GStrv) words = g_strsplit(key->zero ? key->zero : key->words ? key->words : "", "|", -1);
+    g_autofree char *all = g_strjoin("|", key->zero ? key->zero : key->words, key->zero ? key->words : NULL, NULL);
+    g_auto(GStrv) words = g_strsplit(all, "|", -1);
     g_autofree char *others = g_strjoinv(", or ", words);
     return g_strdup_printf("%s%s", *others ? ", or " : "", others);
 }

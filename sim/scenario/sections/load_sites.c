@@ -1,4 +1,5 @@
 /* Reads `cluster.standby`, and reports the settings with which a scenario cannot have a second site. */
+#include "models/base/units.h"
 #include "sim/scenario/sections/load_zones.h"
 #include "sim/scenario/sites.h"
 #include "sim/scenario/yaml/stored_tree.h"
