@@ -14,6 +14,7 @@ static const struct {
     {"stall", "stall", true},       {"disconnect", "lost connection", true},
     {"cut", "cut link", false},     {"degrade", "poor network", false},
     {"isolate", "isolation", true}, {"corrupt", "damaged data", false},
+    {"promote", "promotion", true},
 };
 
 /* `targets` can be empty. The caller frees the text. */

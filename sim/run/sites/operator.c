@@ -52,12 +52,12 @@ static bool site_serves_all(const struct simulator *sim, enum site site)
     return true;
 }
 
-/* A fault calls this once for each node of its zone. */
+/* A fault calls this for each node of its zone, and only the first call has an effect. */
 bool sites_promote(struct simulator *sim, enum site site, bool forced)
 {
     struct sites *sites = sim->sites;
     if (sites->wanted == site && sites->ordered_ns == sim->now_ns && sites->is_planned != forced)
-        return true;
+        return false;
     if ((sites->wanted == site && (!forced || site_serves_all(sim, site))) || sites->newest + SITES > PROMOTIONS_MAX)
         return false;
     sites->wanted = site;
