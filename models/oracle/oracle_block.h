@@ -322,14 +322,14 @@ static inline bool queue_awaits_site(const struct queue_state *state)
     return state->promotion > promotion_of_term(state->epoch);
 }
 
-/* A site that has lost all its replicas does not take over, because that would erase those of the other site. */
-static inline bool queue_awaits_empty_site(const struct oracle *oracle, const struct queue_state *state)
+/* A site that has lost all its replicas elects no leader, because that would erase those of the other site. */
+static inline bool queue_site_is_empty(const struct oracle *oracle, const struct queue_state *state)
 {
     node_set site = site_nodes(oracle->config.standby, site_of_promotion(state->promotion));
     for (node_set left = state->config.replicas & site & ~state->damage.unsound; left != 0; left &= left - 1)
         if (!node_view(oracle, nodes_first(left))->blank)
             return false;
-    return queue_awaits_site(state);
+    return oracle->config.standby != 0;
 }
 
 /* The nodes that store the views of passive queues. */

@@ -106,8 +106,8 @@ static bool any_node_was_apart(const struct oracle *oracle, uint16_t queue, uint
 static bool failures_fit(const struct oracle *oracle, uint16_t queue, const struct claim *last,
                          const struct claim *next, enum cause cause)
 {
-    if (cause == CAUSE_FAILED)
-        return next->failures > last->failures;
+    if (cause == CAUSE_FAILED) /* a leader counts none while it drains for a switchover */
+        return next->failures > last->failures || (oracle->config.standby != 0 && next->failures == last->failures);
     if (queue_state(oracle, queue)->config.counts_lost_nodes &&
         (cause == CAUSE_APART || any_node_was_apart(oracle, queue, claims_since(last, next))))
         return true;

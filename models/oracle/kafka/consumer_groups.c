@@ -156,8 +156,7 @@ static void partition_taken(const struct reading *reading)
     share->owner = reading->actor;
     share->generation = generation;
     share->position = seek.offset;
-    share->unplaced =
-        reading->config->begins_at_end && seek.offset == 0 && (generation > 1 || reading->config->is_mirrored);
+    share->unplaced = reading->config->begins_at_end && reading->config->is_new && seek.offset == 0 && generation > 1;
 }
 
 /* With a stable history, a member moves only after retention, without a commit, or at a deposed leader. */

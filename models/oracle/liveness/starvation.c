@@ -44,6 +44,8 @@ static bool obligation_judge(const struct review *review, uint32_t reviews, enum
 static bool replica_must_follow(const struct review *review, const struct queue_state *state, uint32_t node)
 {
     node_set members = state->config.catch_up ? state->config.replicas : state->in_sync;
+    if (state->config.fences && !controllers_agree(review->oracle, ~state->site, review->nodes))
+        members &= state->site; /* a broker must register with the controller of its own site */
     return ((members & review->nodes) >> node & 1) != 0;
 }
 

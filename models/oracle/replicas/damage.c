@@ -223,7 +223,7 @@ static void queue_review(struct judgement *judgement, uint16_t queue, bool calm)
     bool open =
         (loss_is_silent(damage) || repairable != 0) && properties_has(state->config.promised, PROPERTY_LEADER_RETURNS);
     bool review = judgement->seen->kind == OBSERVE_REVIEW;
-    if (!open || !calm || (review && state->progress != 0) || queue_awaits_empty_site(judgement->oracle, state)) {
+    if (!open || !calm || (review && state->progress != 0) || queue_site_is_empty(judgement->oracle, state)) {
         damage->overdue = 0;
         return;
     }

@@ -79,6 +79,10 @@ static void queue_check(struct loading *loading, const struct tree_node *map, co
         problem = "the standby has too few brokers, so it could never confirm a message: lower 'min-in-sync', or add "
                   "brokers to its zone";
     }
+    if (problem == NULL && queue->confirm_after == CONFIRM_AFTER_ONE && bits_count(queue->mirrors) < 2) {
+        key = "confirm-after";
+        problem = "the standby has no follower to wait for: write 'confirm-after: all', or add a broker to its zone";
+    }
     if (problem != NULL)
         problem_add(&loading->problems, key_place(map, key), "%s", problem);
 }
