@@ -54,8 +54,8 @@ void fences_contested(struct judgement *judgement)
     struct timing *timing = timing_of(judgement->oracle);
     bool leads = (queue_state(judgement->oracle, judgement->seen->queue)->leading >> set->leader & 1) != 0;
     node_set restarted = timing->restarted & ~((node_set)given->broker->gets_sessions << set->leader);
-    bool is_alone = (queue_state(judgement->oracle, judgement->seen->queue)->site & nodes_all(judgement->oracle)) ==
-                    node_bit(set->leader); /* in its site, so it is its own controller */
+    node_set site = queue_state(judgement->oracle, judgement->seen->queue)->site;
+    bool is_alone = (site & nodes_below(judgement->oracle->config.nodes)) == node_bit(set->leader);
     if (given->now_ns < given->broker->queue[judgement->seen->queue].session_ns)
         timing->spared_ns = 1 + given->now_ns;
     else if (set->term != 0 && restarted == 0 && !is_alone && (leads || timing->spared_ns != 0))
