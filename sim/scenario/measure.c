@@ -29,7 +29,7 @@ const struct measure_short measure_shorts[] = {
     {"max-outage", "outage.publish.longest", "outage.publish.longest or outage.processing, whichever is longer"},
     {PUBLISH_OUTAGE_KEY, "outage.publish.longest", NULL},
     {"max-stop", "outage.publish.stopped", "outage.publish.stopped or outage.delivery.stopped, whichever is longer"},
-    {"rto", "outage.publish.stopped", "the recovery time (RTO), which is another name for max-stop"},
+    {"rto", "outage.publish.stopped", "outage.publish.stopped or outage.delivery.stopped: the recovery time (RTO)"},
     {"unmirrored", "messages.unmirrored", NULL},
     {"on-time", ON_TIME_PATH, NULL},
     {"backlog", "messages.backlog", NULL},

@@ -70,7 +70,7 @@ static int64_t leaderless_ns(const struct recorder *recorder, uint32_t index, in
     const struct queue_watch *watch = &recorder->watches[index];
     if (queue->replication != REPLICATION_PASSIVE || watch->epoch == 0 || bits_count(queue_all_replicas(queue)) < 2)
         return -1;
-    node_set site = scenario_site_nodes(recorder->scenario, recorder_site(recorder, index));
+    node_set site = recorder_site_nodes(recorder, recorder_site(recorder, index));
     node_set voters = queue->quorum ? queue->replicas : site;
     uint32_t deserted = 0;
     int64_t since_ns = 0;

@@ -37,7 +37,8 @@ struct mirroring {
     bool is_forced;     /* the last promotion that was ordered */
     uint32_t promotion; /* the newest one that has a leader */
     uint64_t failovers, switchovers;
-    int64_t takeover_ns, rpo_ns;
+    int64_t took_over_ns[SITES]; /* the first time; for the first site, after the standby */
+    int64_t rpo_ns;
     uint32_t count;
     struct mirrored_queue queues[];
 };
@@ -66,7 +67,7 @@ struct mirroring *mirroring_new(const struct scenario *scenario)
     uint32_t count = scenario_queue_total(scenario);
     struct mirroring *mirroring = g_malloc0(sizeof *mirroring + count * sizeof *mirroring->queues);
     mirroring->unconfirmed = g_hash_table_new_full(unconfirmed_hash, unconfirmed_equal, g_free, NULL);
-    mirroring->takeover_ns = NS_NEVER;
+    mirroring->took_over_ns[SITE_FIRST] = mirroring->took_over_ns[SITE_STANDBY] = NS_NEVER;
     mirroring->count = count;
     for (uint32_t i = 0; i < count; i++)
         mirroring->queues[i].taken = g_array_new(FALSE, FALSE, sizeof(struct taken));
@@ -117,8 +118,9 @@ static void promotion_count(struct recorder *recorder, int64_t now_ns, uint32_t 
     mirroring->switchovers += !mirroring->is_forced;
     if (mirroring->is_forced)
         mirroring->rpo_ns = MAX(mirroring->rpo_ns, recorder->scenario->standby.delay_ns);
-    if (site_of_promotion(promotion) == SITE_STANDBY)
-        mirroring->takeover_ns = MIN(mirroring->takeover_ns, now_ns);
+    enum site site = site_of_promotion(promotion);
+    if (site == SITE_STANDBY || mirroring->took_over_ns[SITE_STANDBY] != NS_NEVER)
+        mirroring->took_over_ns[site] = MIN(mirroring->took_over_ns[site], now_ns);
 }
 
 /* `first` is the leader's first operation, and `last_term` the term of the one before it. */
@@ -241,5 +243,6 @@ double measured_promotions(const struct measured_run *run)
 double measured_takeover(const struct measured_run *run)
 {
     const struct mirroring *mirroring = run->recorder->mirroring;
-    return mirroring != NULL && mirroring->takeover_ns != NS_NEVER ? seconds(mirroring->takeover_ns) : NAN;
+    int64_t time_ns = mirroring != NULL ? mirroring->took_over_ns[run->name == 0 ? SITE_STANDBY : SITE_FIRST] : NS_NEVER;
+    return time_ns != NS_NEVER ? seconds(time_ns) : NAN;
 }

@@ -14,7 +14,7 @@
 static node_set service_voters(const struct recorder *recorder, const struct scenario_queue *queue, enum site site)
 {
     bool all = queue->replication == REPLICATION_PASSIVE && !queue->quorum;
-    return all ? scenario_site_nodes(recorder->scenario, site) : queue->replicas;
+    return all ? recorder_site_nodes(recorder, site) : queue->replicas;
 }
 
 static bool service_hears(const struct recorder *recorder, uint32_t speaker, uint32_t listener, bool slowly)

@@ -39,6 +39,7 @@ static const struct {
                       "sent fewer frames per message"},
     [SCORE_BYTES] = {"sent", " bytes per message", "the network traffic per message", "sent fewer bytes per message"},
     [SCORE_REORDERED] = {"reordered", " message", "the number of reordered messages", "reordered fewer messages"},
+    [SCORE_RPO] = {"had an RPO of", "", "the RPO", "had a shorter RPO"},
     [SCORE_CROSS_ZONE] = {"sent", " cross-zone bytes per message", "cross-zone traffic", "had less cross-zone traffic"},
 };
 

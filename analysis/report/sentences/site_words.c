@@ -25,7 +25,7 @@ static void stop_append(GString *text, const struct answer *answer)
     else if (stop.most > 0)
         g_string_append_printf(text, ". The service stopped for %s%s (RTO)", up_to(&stop), time);
     else
-        g_string_append(text, ", and the service did not stop");
+        g_string_append(text, ". The service did not stop");
 }
 
 char *takeover_words(const struct answer *answer)
@@ -43,8 +43,13 @@ char *takeover_words(const struct answer *answer)
                            takeover.most - takeover.least > takeover.most / 100 ? " on average" : "");
     if (failovers == 0)
         g_string_append(text, " in a planned switchover");
-    if (promotions > takeover.measured)
-        g_string_append_printf(text, ", the first of %.0f promotions", promotions / takeover.measured);
+    struct over_runs failback = summary_over(answer->result, "sites.failback");
+    if (failback.measured == takeover.measured && promotions == 2 * takeover.measured) {
+        g_autofree char *later = entry_amount_words(answer->result, MEASURE_SECONDS, over_runs_mean(&failback));
+        g_string_append_printf(text, ", and zone %s took the queues back at %s", site_name(answer, "first"), later);
+    } else if (promotions > takeover.measured) {
+        g_string_append_printf(text, ", the first of %.0f promotions", ceil(promotions / takeover.measured));
+    }
     stop_append(text, answer);
     return g_string_free(text, FALSE);
 }

@@ -40,6 +40,7 @@ static const struct {
     [SCORE_REORDERED] = {0.75, 10, SCORE_REORDERED},
     [SCORE_CROSS_ZONE] = {0.8, 50, SCORE_FRAMES},
     [SCORE_ON_TIME] = {2.5, 0.005, SCORE_ON_TIME},
+    [SCORE_RPO] = {3, 0.25, SCORE_RPO},
     [SCORE_DELIVERY_STOP] = {2, 0.25, SCORE_DELIVERY_OUTAGE},
 };
 
@@ -103,6 +104,8 @@ static bool is_flattered(const struct scorecard *better, const struct scorecard 
 {
     double lost = centre(better, gone) - centre(worse, gone), share = lost / centre(better, SCORE_MESSAGES);
     double lead = fabs(centre(worse, row) - centre(better, row));
+    if (row == SCORE_DUPLICATED) /* a standby cannot repeat the messages that it lacks */
+        return is_above(better, worse, SCORE_UNMIRRORED);
     if (!is_above(better, worse, gone))
         return false;
     if (row == SCORE_DELIVERY_OUTAGE || row == SCORE_DELIVERY_STOP)
@@ -349,7 +352,7 @@ static enum harm_level harm_level(const struct scorecard *card, enum score_id ro
 {
     if (row == SCORE_LOST)
         return centre(card, row) > 0 ? LEVEL_LOST : LEVEL_MINOR;
-    if (row == SCORE_DROPPED || row == SCORE_FAILED)
+    if (row == SCORE_DROPPED || row == SCORE_FAILED || row == SCORE_RPO)
         return is_large(card, row) ? LEVEL_UNDONE : LEVEL_MINOR;
     if (row == SCORE_DUPLICATED && centre(card, row) < MANY_DUPLICATES * centre(card, SCORE_MESSAGES))
         return is_large(card, row) ? LEVEL_REPEATED : LEVEL_MINOR;

@@ -160,6 +160,7 @@ static char *skipped_text(const struct experiment *experiment, guint fault)
                                        [SKIP_DISCONNECTED] = "was already disconnected",
                                        [SKIP_NO_LEADER] = "its queue had no leader",
                                        [SKIP_NO_LINK] = "its targets had no connections to each other",
+                                       [SKIP_ONE_SITE] = "there was no standby to promote",
                                        [SKIP_SERVES] = "its site was the serving one already",
                                        [SKIP_NO_DATA] = "had no intact, fsynced data on its disk",
                                        [SKIP_UNREAD] = "got damage that it never read: a node reads its log only when "

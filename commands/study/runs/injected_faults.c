@@ -27,12 +27,15 @@ void fault_outcomes_note(struct fault_outcome *outcomes, const struct history_ev
 
 char *injected_word(const struct scenario *scenario, const struct run_result *result)
 {
+    bool has_any = false;
+    for (guint fault = 0; fault < scenario->fault_count; fault++)
+        has_any |= result->faults[fault].injected != 0;
     char *word = g_malloc0(scenario->fault_count + 1);
     for (guint fault = 0, listed = 0; fault < scenario->fault_count; fault++) {
         if (!fault_is_further_part(scenario, fault))
             word[listed++] = '0';
         /* A design without a standby has nothing to promote, and still meets the other faults of a comparison. */
-        if (result->faults[fault].injected || result->faults[fault].reason == SKIP_ONE_SITE)
+        if (result->faults[fault].injected || (has_any && result->faults[fault].reason == SKIP_ONE_SITE))
             word[listed - 1] = '1';
     }
     return word;

@@ -110,10 +110,10 @@ static void promotion_check(struct loading *loading, const struct tree_node *roo
     const struct tree_node *target = tree_get(tree_get(root, "faults")->items->pdata[fault->entry], "promote");
     if (target == NULL)
         return;
-    bool is_compared = loading->problems.variant != NULL || loading->scenario->has_fault_set;
+    bool is_compared = loading->varies || loading->problems.variant != NULL || loading->scenario->has_fault_set;
     if (fault->target.zone == 0)
         problem_add(&loading->problems, target->at, "'promote' takes a zone: write for example 'promote: zone west'");
-    else if (standby_map(root) == NULL && !is_compared && tree_get(root, "variants") == NULL)
+    else if (standby_map(root) == NULL && !is_compared)
         problem_add(&loading->problems, target->at,
                     "'promote' needs a second site: add for example 'standby: {zone: west}' to 'cluster'");
 }

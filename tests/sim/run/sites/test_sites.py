@@ -19,7 +19,7 @@ def system(faults, standby=(), queue=(), worker=(), rate=50, **more):
     return copy.deepcopy({
         "duration": "60s", "drain": {"heal": "none"}, "network": {"latency": "500us", "between-zones": "30ms"},
         "cluster": {"nodes": 6, "zones": ZONES, "standby": {"zone": "west", "delay": "2s", **dict(standby)},
-                    "detector": {"timeout": "2s"}, "client-detector": {"timeout": "2s"}, "verify": True},
+                    "detector": {"timeout": "2s"}, "client-detector": {"timeout": "2s"}},
         "queues": {"orders": {"replication": "passive", **dict(queue)}},
         "producers": {"api": {"queue": "orders", "every": f"{round(1e6 / rate)}us", "zone": "east"}},
         "consumers": {"worker": {"queue": "orders", "count": 2, "service": f"{round(2.5e5 / rate)}us", "zone": ["east", "west"],
@@ -142,7 +142,9 @@ def test_a_destroyed_site_is_refilled_and_takes_the_queue_back(crashq):
     faults = disaster(15, 20) + [{"at": "45s", "promote": "zone east"}]
     faults[0]["restart"] = "15s"
     result = run(crashq, system(faults))
-    assert result["sites"] == {"failovers": 1, "switchovers": 1, "takeover": pytest.approx(20, abs=0.1)}
+    assert result["sites"] == {"failovers": 1, "switchovers": 1, "takeover": pytest.approx(20, abs=0.1),
+                               "failback": pytest.approx(45, abs=0.2)}
+    assert "and zone east took the queues back at 45 s" in result["text"]
     assert result["messages"]["unmirrored"] == 100
 
 
@@ -184,6 +186,20 @@ def test_the_gate_fails_a_later_mirror(crashq, change):
     crashq.write("old.yaml", system(disaster(20, 35), {"offsets": "5s"}, LOG, MEMBER, rate=5))
     scenario = system(disaster(20, 35), {"offsets": "5s"} | change, LOG, MEMBER, rate=5)
     assert "mirrored" in crashq("compare", crashq.write("new.yaml", scenario), "--baseline", "old.yaml", status=1).stdout
+
+
+def test_a_variant_without_a_standby_skips_the_promotion(crashq):
+    scenario = system(disaster(20, 35), rate=5)
+    scenario["variants"] = {"alone": {}, "mirrored": {"cluster": {"standby": scenario["cluster"].pop("standby")}}}
+    crashq("compare", crashq.write("s.yaml", scenario), "--runs", 2)
+    scenario["faults"].pop(0)
+    assert "no standby to promote" in crashq("compare", crashq.write("s.yaml", scenario), "--runs", 2, status=3).stdout
+
+
+def test_a_slower_mirror_is_not_praised_for_fewer_duplicates(crashq):
+    crashq.write("s.yaml", system(disaster(25, 35), {"offsets": "15s"}, LOG, MEMBER, rate=20))
+    summary = crashq("compare", "s.yaml", "--vary", "cluster.standby.delay=1s,9s", "--runs", 2).stdout.split("\n\n")[1]
+    assert "RPO" in summary and "duplicates" not in summary
 
 
 @pytest.mark.parametrize("options, words", [

@@ -43,6 +43,13 @@ patient-nodes: {cluster.detector.timeout: never}
 passive: {cluster.nodes: 3, queues.q.replication: passive}
 asynchronous: {cluster.nodes: 3, queues.q.replication: passive, queues.q.confirm-after: primary}
 quorum: {cluster.nodes: 3, cluster.routing: forward, queues.q.replication: quorum}
+# The clients are in zone b.
+two-zones: {cluster.nodes: 2, cluster.zones: {a: [n1], b: [n2]}, producers.p.zone: b, consumers.c.zone: b, drain.heal: none}
+# Zone b mirrors zone a, which dies at 2 s, and takes over at 3 s.
+site-lost:
+  cluster.standby.zone: b
+  queues.q.replication: passive
+  faults: [{at: 2s, power-off: n1}, {at: 3s, promote: zone b, force: true}]
 # The queue is on n1, and the producer uses it through n2.
 forwarded: {cluster.nodes: 2, cluster.routing: forward, producers.p.connect: only n2}
 log: {queues.q.kind: log}
