@@ -19,7 +19,8 @@ enum { SCENARIOS = 150, LOAD_S = 12 };
 /* By their definition, these measures are about the run as long as it was. */
 static const char *const of_the_run[] = {
     /* where the messages are at its end */
-    "messages.*", "error_rate.*", "latency.*.count", "*divergent_messages", "looping", "uncoordinated",
+    "messages.*", "error_rate.*", "latency.*.count", "*divergent_messages", "looping", "uncoordinated", "rpo",
+    "sites.*",
     /* totals and means over its time */
     "time.*", "cost.*", "consumers.*", "*_mean", "retriable_errors", "detector.mistakes", "detector.mistake_r*",
     "detector.query_accuracy", "disks.errors", "disks.damaged", "disks.repairs", "disks.reported_losses",

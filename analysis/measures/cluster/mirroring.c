@@ -243,6 +243,7 @@ double measured_promotions(const struct measured_run *run)
 double measured_takeover(const struct measured_run *run)
 {
     const struct mirroring *mirroring = run->recorder->mirroring;
-    int64_t time_ns = mirroring != NULL ? mirroring->took_over_ns[run->name == 0 ? SITE_STANDBY : SITE_FIRST] : NS_NEVER;
+    int64_t time_ns =
+        mirroring != NULL ? mirroring->took_over_ns[run->name == 0 ? SITE_STANDBY : SITE_FIRST] : NS_NEVER;
     return time_ns != NS_NEVER ? seconds(time_ns) : NAN;
 }

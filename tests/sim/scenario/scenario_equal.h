@@ -56,6 +56,8 @@ static inline void assert_queues_equal(const struct scenario_queue *a, const str
     assert_memory_equal(&a->topic, &b->topic, sizeof a->topic);
     assert_int_equal(a->unavailable, b->unavailable);
     assert_int_equal(a->replicas, b->replicas);
+    assert_int_equal(a->mirrors, b->mirrors);
+    assert_int_equal(a->writes_one, b->writes_one);
     assert_int_equal(a->first, b->first);
     assert_int_equal(a->ship_every_ns, b->ship_every_ns);
     assert_int_equal(a->ship_delay_ns, b->ship_delay_ns);
@@ -225,6 +227,7 @@ static inline void assert_faults_equal(const struct scenario_fault *a, const str
     assert_int_equal(a->gap_ns, b->gap_ns);
     assert_groups_equal(a, b);
     assert_int_equal(a->in_flight, b->in_flight);
+    assert_int_equal(a->forced, b->forced);
     assert_ptr_equal(a->random, b->random);
     assert_int_equal(a->entry, b->entry);
     assert_int_equal(a->wipe_ppm, b->wipe_ppm);
@@ -259,6 +262,7 @@ static inline void assert_checks_equal(const struct scenario_check *a, const str
     assert_int_equal(a->power_offs, b->power_offs);
     assert_int_equal(a->disconnects, b->disconnects);
     assert_int_equal(a->stops, b->stops);
+    assert_int_equal(a->promotions, b->promotions);
     assert_int_equal(a->disk_errors, b->disk_errors);
     assert_int_equal(a->corruptions, b->corruptions);
     assert_int_equal(a->suspicions, b->suspicions);
@@ -319,6 +323,7 @@ static inline void assert_heads_equal(const struct scenario *a, const struct sce
     assert_int_equal(a->serial_requests, b->serial_requests);
     assert_int_equal(a->verifies, b->verifies);
     assert_int_equal(a->stops_minority, b->stops_minority);
+    assert_memory_equal(&a->standby, &b->standby, sizeof a->standby);
     assert_int_equal(a->ack_delay_ns, b->ack_delay_ns);
     assert_int_equal(a->linux_tcp, b->linux_tcp);
     assert_int_equal(a->first_publish_blocks, b->first_publish_blocks);

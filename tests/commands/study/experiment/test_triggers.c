@@ -78,6 +78,13 @@ static const char uncoordinated[] = "profile: kafka-4\n"
                                     "consumers: {worker: {queue: orders, client: librdkafka, session-timeout: 6s}}\n"
                                     "faults:\n"
                                     "  - {at: 6s, kill: n3}\n" WAITS;
+static const char mirrored[] = "duration: 3s\n"
+                               "cluster: {nodes: 2, zones: {a: [n1], b: [n2]}, standby: {zone: b}}\n"
+                               "queues: {orders: {replication: passive}}\n"
+                               "producers: {web: {queue: orders, rate: 10/s}}\n"
+                               "faults:\n"
+                               "  - {at: 1s, promote: zone b}\n"
+                               "  - {at: 2s, promote: zone a, force: true}\n" WAITS;
 
 struct seen {
     enum event_kind awaited;
@@ -149,6 +156,8 @@ static void a_fault_is_triggered_when_the_trace_tells_its_event(void **state)
             seen = run_awaiting(uncoordinated, kind);
         if (seen.told_ns == NS_NEVER)
             seen = run_awaiting(piped, kind);
+        if (seen.told_ns == NS_NEVER)
+            seen = run_awaiting(mirrored, kind);
         print_message("%s: %.6f s\n", event_rows[kind].name, (double)seen.told_ns / (double)NS_PER_S);
         assert_int_not_equal(seen.told_ns, NS_NEVER);
         assert_int_equal(seen.triggered_ns, seen.told_ns);

@@ -43,6 +43,8 @@ struct span {
 static bool fault_append(GString *text, const struct fault_kind *kind, enum fault_targets target, struct span span)
 {
     const char *name = target == FAULT_NODES ? "n1" : target == FAULT_PRODUCERS ? "producer p" : "consumer c";
+    if (kind->checked == STANDS_PROMOTION) /* it needs a standby; the swarm pairs it with the other faults */
+        return false;
     if (kind->part != NULL || (kind->targets != 0 && (kind->targets & target) == 0))
         return false;
     g_string_append_printf(text, "{at: %dms, %s: ", span.at_ms, kind->keys[0].name);

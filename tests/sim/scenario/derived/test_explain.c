@@ -137,6 +137,8 @@ static void draw_fields(GRand *rand, GString *out, enum key_place place, unsigne
                             g_str_equal(key->name, "failover") || g_str_equal(key->name, "controllers") ||
                             g_str_equal(key->name, "acks") || g_str_equal(key->name, "idempotent") ||
                             (key->place == IN_QUEUE && g_str_equal(key->name, "kind")) ||
+                            g_str_equal(key->name, "write-to") || g_str_equal(key->name, "standby") ||
+                            g_str_equal(key->name, "promotions") ||
                             g_str_equal(key->name, "consumer-type") || /* push needs the keys of a NATS profile */
                             g_str_equal(key->name, "model"); /* a journal has no consumers */
         if (key->place != place || !bound || later_word || decided_here ||
@@ -200,6 +202,7 @@ static void draw_fault(GRand *rand, GString *out)
 
 #define REPLICATIONS                                                                                                   \
     "active|active\n    confirm-after: majority|active\n    replicas: 3\n    confirm-after: one|passive|"              \
+    "fallback|active\n    nodes: [n3, n1]|"                                                                            \
     "passive\n    ship: {delay: 5ms}|passive\n    confirm-after: one\n    catch-up: false\n    ship: {every: 1s}|"     \
     "passive\n    fall-back-after: 1s\n    overflow: reject-dead-letter\n    dead-letter: {exchange: \"\"}|"           \
     "passive\n    overflow: reject\n    dead-letter: {queue: q, strategy: at-least-once}|"                             \

@@ -93,7 +93,8 @@ static void every_key_is_drawn_or_says_why_not(void **state)
     struct tree_node *nothing = tree_collection(TREE_MAP, (struct place){.line = 1, .column = 1});
     for (uint64_t seed = 1; seed <= 300; seed++) {
         struct scenario *check = swarm_generate_check(&(struct swarm){.fixed = nothing, .file = "fixed"}, seed);
-        assert_true(check->node_count <= 3 && check->queue_count <= 2 && check->fault_count == 0);
+        assert_true(check->node_count <= (check->standby.nodes != 0 ? 5U : 3U) && check->queue_count <= 2 &&
+                    check->fault_count == 0);
         assert_in_range(check->check.states_max, 1000, 800000);
         keys_note(seen, IN_SCENARIO, check->source);
         scenario_free(check);
