@@ -53,6 +53,8 @@ static const struct fault_kind *kind_generate(const struct plan *plan, uint64_t 
     for (uint32_t i = 0, sum = 0; fault_kinds[i] != NULL; i++) {
         if (fault_kinds[i]->disk != FAULT_SPARES_DISK) /* see disks_generate() */
             continue;
+        if (fault_kinds[i]->checked == STANDS_PROMOTION) /* see sites_generate() */
+            continue;
         if (fault_kinds[i]->targets == FAULT_PROGRAM || fault_kinds[i]->impairs)
             continue;
         uint32_t weight = fault_kinds[i]->part == NULL || random_too ? kind_weight(fault_kinds[i]) : 0;

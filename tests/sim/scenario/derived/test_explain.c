@@ -202,7 +202,7 @@ static void draw_fault(GRand *rand, GString *out)
 
 #define REPLICATIONS                                                                                                   \
     "active|active\n    confirm-after: majority|active\n    replicas: 3\n    confirm-after: one|passive|"              \
-    "fallback|active\n    nodes: [n3, n1]|"                                                                            \
+    "fallback|active\n    nodes: [n3, n1, n2]|"                                                                        \
     "passive\n    ship: {delay: 5ms}|passive\n    confirm-after: one\n    catch-up: false\n    ship: {every: 1s}|"     \
     "passive\n    fall-back-after: 1s\n    overflow: reject-dead-letter\n    dead-letter: {exchange: \"\"}|"           \
     "passive\n    overflow: reject\n    dead-letter: {queue: q, strategy: at-least-once}|"                             \
