@@ -157,6 +157,19 @@ static void failover_review(struct simulator *sim)
     }
 }
 
+/* If all disks are lost, no node remembers the promotions, and the first site leads again. */
+static void forgotten_promotions_review(struct simulator *sim, uint16_t queue)
+{
+    struct sites *sites = sim->sites;
+    uint32_t leader = world_primary(sim->world, queue), promotion = promotion_of_term(sites->terms[queue]);
+    for (uint32_t node = 0; node < sim->shape->node_count; node++)
+        if (leader == UINT32_MAX || !world_actor_up(sim->world, node) ||
+            promotion_of_term(world_queue(sim->world, node, queue).epoch) >= promotion)
+            return;
+    sites->terms[queue] = world_queue(sim->world, leader, queue).epoch;
+    sites->untold |= node_bit(leader);
+}
+
 /* ---- hooks ---- */
 
 /* `actor` is a client whose connections need a look, or 0 for a review of everything. */
@@ -167,6 +180,8 @@ static void sites_due(struct simulator *sim, const struct due *due)
         return;
     }
     sim->sites->review_ns = NS_NEVER;
+    for (uint32_t queue = 0; queue < scenario_queue_total(sim->scenario); queue++)
+        forgotten_promotions_review(sim, (uint16_t)queue);
     if (sim->scenario->standby.promote_ns != 0)
         failover_review(sim);
     commands_send(sim);

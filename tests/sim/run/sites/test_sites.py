@@ -17,7 +17,7 @@ MEMBER = {"commit-interval": "100ms", "session-timeout": "6s"}
 
 def system(faults, standby=(), queue=(), worker=(), rate=50, **more):
     return copy.deepcopy({
-        "duration": "60s", "drain": {"heal": "none"}, "network": {"latency": "500us", "between-zones": "30ms"},
+        "duration": "50s", "drain": {"heal": "none"}, "network": {"latency": "500us", "between-zones": "30ms"},
         "cluster": {"nodes": 6, "zones": ZONES, "standby": {"zone": "west", "delay": "2s", **dict(standby)},
                     "detector": {"timeout": "2s"}, "client-detector": {"timeout": "2s"}},
         "queues": {"orders": {"replication": "passive", **dict(queue)}},
@@ -75,7 +75,7 @@ def test_the_loss_of_the_standby_stops_nothing(crashq):
 
 
 def test_an_isolated_site_keeps_confirming_what_a_failover_gives_up(crashq):
-    result = run(crashq, system([{"at": "20s", "isolate": "zone east", "for": "30s"}], {"promote-after": "10s"}))
+    result = run(crashq, system([{"at": "20s", "isolate": "zone east", "for": "30s"}], {"promote-after": "10s"}, duration="60s"))
     assert 1600 <= result["messages"]["unmirrored"] <= 1700
     assert 32 <= result["rpo"] <= 34
 
@@ -152,6 +152,11 @@ def test_a_wiped_node_rejoins_while_the_standby_is_down(crashq):
     faults = [{"at": "5s", "power-off": ZONES["west"]}, {"at": "10s", "kill": "n2", "disk": "wipe", "restart": "2s"},
               {"at": "30s", "kill": "n1"}]
     assert stop(run(crashq, system(faults))) < 3
+
+
+def test_the_clients_find_the_queue_after_all_nodes_have_forgotten_a_promotion(crashq):
+    faults = [SWITCHOVERS[0], {"at": "30s", "corrupt": "all"}, {"at": "31s", "kill": "all", "restart": "1s"}]
+    assert stop(run(crashq, system(faults, rate=5))) < 10
 
 
 def test_the_model_checker_explores_a_switchover(crashq):
