@@ -159,6 +159,14 @@ def test_the_clients_find_the_queue_after_all_nodes_have_forgotten_a_promotion(c
     assert stop(run(crashq, system(faults, rate=5))) < 10
 
 
+@pytest.mark.parametrize("zone", ["east", "west"])
+def test_a_site_can_lose_power_before_its_first_fsync(crashq, zone):
+    faults = [{"at": "100us", "power-off": ZONES[zone], "restart": "10ms"}, {"at": "20s", "promote": "zone west", "force": True}]
+    scenario = system(faults, rate=5, duration="25s")
+    scenario["cluster"]["disk"] = {"fsync": "20ms"}
+    assert stop(run(crashq, scenario)) < 5
+
+
 def test_the_model_checker_explores_a_switchover(crashq):
     crashq("check", TOP / "tests/mutants/switchover-check.yaml", "--set", "check.promotions=1", "--set", "check.reorderings=0")
     assert '"promotions": 1' in json.dumps(crashq.result())
