@@ -27,9 +27,11 @@ struct decision {
     guint main_set;
 };
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): `name` is declared here */
 #define FOR_STANDINGS(name, decision)                                                                                  \
     for (struct standing *name = (struct standing *)(void *)(decision)->standings->data;                               \
          name < (struct standing *)(void *)(decision)->standings->data + (decision)->standings->len; name++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* If any variant was tested, at least one is chosen. The caller frees `standings`. */
 struct decision decision_make(const struct fault_matrix *matrix);

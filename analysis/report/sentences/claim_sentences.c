@@ -3,6 +3,7 @@
 #include "analysis/report/sentences/claim_text.h"
 #include "analysis/report/sentences/reasons.h"
 #include "analysis/result/scorecard/run_groups.h"
+#include "analysis/text/measure_traits.h"
 #include "analysis/text/setting_effects.h"
 #include "sim/scenario/yaml/path_patterns.h"
 
@@ -47,7 +48,10 @@ char *measure_noun(const char *path)
 {
     const struct score_row *row = score_row_at(path);
     const char *noun = row != NULL ? phrases[row - score_rows].noun : NULL;
-    return noun != NULL ? g_strdup(noun) : measure_name(path);
+    if (noun != NULL)
+        return g_strdup(noun);
+    g_autofree char *name = measure_name(path);
+    return g_strconcat(measure_is(path, "outage.overall.*") ? "the " : "", name, NULL);
 }
 
 struct writer {

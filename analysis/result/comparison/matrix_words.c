@@ -251,8 +251,8 @@ const char *matrix_wait_title(const struct fault_matrix *matrix)
 char *matrix_legend(const struct fault_matrix *matrix)
 {
     static const char *const meanings[MATRIX_MEASURES] = {
-        [MATRIX_ANY_STOP] = "stop: the service stopped for so long, although the usual waits behind other jobs are "
-                            "longer.",
+        [MATRIX_ANY_STOP] =
+            "stop: the service stopped for so long, although the usual waits behind other jobs are longer.",
         [MATRIX_FORGOTTEN] = "forgot: the broker lost confirmed messages, but workers happened to have them.",
         [MATRIX_ERASED] = "erased: the log lost records that had been processed.",
         [MATRIX_DROPPED] = "dropped: jobs that a worker gave up.",

@@ -231,7 +231,7 @@ static const struct example {
     {IN_FAULT, "stop", .value = "consumer worker, restart: 10s"},
     {IN_FAULT, "rolling-restart", .value = "all, restart: 5s, gap: 10s"},
     {IN_FAULT, "promote", "zone west", "switchover|failover|failback", .needs = STANDBY},
-    {IN_FAULT, "force", "true, promote: zone west", .needs = STANDBY},
+    {IN_FAULT, "force", .value = "true, promote: zone west"},
     {IN_FAULT, "pause", "leader of orders, for: 8s", .other_names = "freeze|hang|gc|gc-pause"},
     {IN_FAULT, "disconnect", .value = "consumer worker"},
     {IN_FAULT, "grace", .value = "30s, stop: program"},

@@ -42,7 +42,7 @@ static struct dialler dialler_boot(enum client_wait wait)
 {
     struct client_config config = producer_config();
     config.nodes = NODES;
-    config.wait = wait;
+    config.wait = (uint8_t)wait;
     config.connect_timeout_ns = TIMEOUT_NS;
     config.backoff_max_ns = BACKOFF_MAX_NS;
     struct dialler dialler = {.bytes = client_block_bytes(&config, 10), .slot = {NO_SLOT, NO_SLOT, NO_SLOT}};

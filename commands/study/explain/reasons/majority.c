@@ -55,8 +55,7 @@ struct majority majority_lost(const struct scenario *scenario, uint32_t queue, c
 {
     if (queue >= scenario->queue_count) /* the outage of producers without a queue of their own */
         return (struct majority){0};
-    if (measures_get(run, "sites.takeover").value <
-        in_seconds(outage->end_ns)) /* other voters have taken over */
+    if (measures_get(run, "sites.takeover").value < in_seconds(outage->end_ns)) /* other voters have taken over */
         return (struct majority){0};
     const struct scenario_queue *own = &scenario->queues[queue];
     struct majority majority = {.voters = bits_count(voters_of(scenario, own))};

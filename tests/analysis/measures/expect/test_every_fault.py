@@ -115,7 +115,7 @@ def test_each_system_is_healthy_without_its_fault_and_stops_with_it(crashq, queu
     assert all(item["held"] for item in crashq.result()["expectations"][:3])
 
 
-@pytest.mark.parametrize("name", [name for name in FAULTS if name != "unbind"])  # only for a real program
+@pytest.mark.parametrize("name", [name for name in FAULTS if name not in ("unbind", "promote")])  # they need a program or a standby
 def test_each_fault_has_a_valid_target(crashq, name):
     def is_valid(target):
         file = crashq.write("s.yaml", scenario("quorum", "give-up", fault_entry(name, target)))
