@@ -106,7 +106,7 @@ static const struct example {
     {IN_QUEUE, "retention", .value = "{time: 1h, size: 1GiB}"},
     {IN_QUEUE, "replication", .value = "quorum"},
     {IN_QUEUE, "replicas", "3", .other_names = "replication-factor|num-replicas|x-quorum-initial-group-size|ha-params"},
-    {IN_QUEUE, "zone", "b", ZONE_NAMES, .needs = THREE_ZONES},
+    {IN_QUEUE, "zone", "a", ZONE_NAMES, .needs = PASTE("under cluster", "zones: {a: [n1, n2], b: [n3]}")},
     {IN_QUEUE, "nodes", .value = "[n2, n3]"},
     {IN_QUEUE, "write-to", .value = "first, replication: active"},
     {IN_QUEUE, "confirm-after", .value = "one, replication: passive"},
@@ -262,6 +262,7 @@ static const struct example {
     {IN_FAULT, "chaos", .value = "{rate: 2/m}, at: ~"},
     {IN_FAILURES, "of", .value = "[n1, n2]"},
     {IN_CHAOS, "weights", .value = "{kill: 2, pause: 1}"},
+    {IN_CHECK, "promotions", "2", .needs = STANDBY},
     {IN_CHECK, "from", .value = "boot"},
     {IN_CHECK, "properties", .value = "all"},
 };

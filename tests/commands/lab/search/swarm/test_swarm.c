@@ -174,24 +174,31 @@ static void a_range_keeps_its_weights_and_bounds(void **state)
 static void faults_wait_for_every_event_and_clusters_have_every_size(void **state)
 {
     GPtrArray *scenarios = *state;
-    uint64_t events = 0, wanted = 0, sizes = 0;
+    unsigned _BitInt(EVENT_KINDS) events = 0, wanted = 0, one = 1;
+    uint64_t sizes = 0;
     bool full = g_getenv("FULL_SIZE") != NULL;
-    for (unsigned kind = 0; kind < EVENT_KINDS; kind++)
+    for (unsigned kind = 0; kind < EVENT_SUBSCRIBED; kind++) /* the swarm draws no later one */
         if ((event_rows[kind].triggers & ~FAULT_PROGRAM) != 0)
-            wanted |= UINT64_C(1) << kind;
+            wanted |= one << kind;
     for (guint i = 0; i < scenarios->len || (full && events != wanted && i < 8000); i++) {
         if (i == scenarios->len)
             g_ptr_array_add(scenarios, drawn_from("{}", recipe_of_seed(i + 1)));
         const struct scenario *scenario = scenarios->pdata[i];
         sizes |= node_bit(scenario->node_count - 1);
         for (uint32_t fault = 0; fault < scenario->fault_count; fault++)
-            events |= (uint64_t)scenario->faults[fault].when.given << scenario->faults[fault].when.event;
+            events |= scenario->faults[fault].when.given ? one << scenario->faults[fault].when.event : 0;
     }
     assert_int_equal(sizes & nodes_below(7), nodes_below(7));
     assert_true((sizes & nodes_below(16)) >> 7 != 0);
     assert_true(sizes >> 16 != 0);
-    assert_int_equal(events & ~wanted, 0);
-    assert_in_range(__builtin_popcountll(wanted & ~events), 0, full ? 0 : 12);
+    assert_true((events & ~wanted) == 0);
+    unsigned missing = 0;
+    for (unsigned kind = 0; kind < EVENT_KINDS; kind++)
+        if (((wanted & ~events) >> kind & 1) != 0) {
+            print_message("no fault waits for '%s'\n", event_rows[kind].name);
+            missing++;
+        }
+    assert_in_range(missing, 0, full ? 0 : 12);
 }
 
 /* tests/bench/bench_pairs.c lists all pairs that the swarm never draws. */
