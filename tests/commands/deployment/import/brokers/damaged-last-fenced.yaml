@@ -10,4 +10,4 @@ faults:
   - {at: 1.001s, corrupt: n1, damage: block}
   - {at: 1.029s, power-off: [n1, n3], restart: 13ms}
   - {at: 1.262s, kill: all, restart: 9ms}
-expect: {lost: 0}
+expect: {messages.lost_total: 0}
