@@ -29,8 +29,10 @@ INVALID, NEEDS_REPLICATION = 2, "needs replication"  # how crashq rejects a key 
 
 def simulate(crashq, name, settings):
     """Returns the runs of each queue, and whether the output warns of a known mismatch."""
+    # The producers of a real run write to their partitions in turn, like those with keys.
+    keys = [f"--set=producers.p{queue}.keys=1000" for queue in "abc" if name.startswith("kafka")]
     with tempfile.TemporaryDirectory() as work:
-        done = subprocess.run([crashq, "run", "-", "--seed", str(SIMULATED_SEED), "--runs", str(SIMULATED_RUNS), "--jobs", "1",
+        done = subprocess.run([crashq, "run", "-", *keys, "--seed", str(SIMULATED_SEED), "--runs", str(SIMULATED_RUNS), "--jobs", "1",
                                "--rerun-budget", "0", "--quiet", "--json", "--out", f"{work}/result",
                                *(f"--set={setting}" for setting in settings)], input=scenario(name), capture_output=True, text=True)
         if settings and done.returncode == INVALID and NEEDS_REPLICATION in done.stderr:

@@ -89,6 +89,14 @@ static void fault_length_check(struct loading *loading, const struct tree_node *
         problem_add(&loading->problems, length->at, "'fault-length' takes a duration above 0, such as 1m");
 }
 
+/* The producers of a real run write to their partitions in turn, like those with keys. So must their prediction. */
+static void partitions_fix(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->producer_count; i++)
+        if (scenario->producers[i].keys == 0)
+            scenario->producers[i].keys = scenario->producers[i].lanes;
+}
+
 void load_broker(struct loading *loading, const struct tree_node *root)
 {
     const struct tree_node *section = tree_get(root, "broker");
@@ -104,6 +112,8 @@ void load_broker(struct loading *loading, const struct tree_node *root)
     const char *written = dir != NULL ? bind_text(loading, dir, "dir") : NULL;
     if (name != NULL)
         broker->name = name_read(loading, name);
+    if (broker->name != NULL)
+        partitions_fix(loading->scenario);
     if (written != NULL)
         broker->dir = scenario_broker_dir(loading->directory, written);
     if (config != NULL)
