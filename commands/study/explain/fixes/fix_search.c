@@ -46,9 +46,9 @@ struct fix {
 struct search {
     struct trials *trials;
     const struct experiment *experiment;
-    const struct run_result *first; /* that failed */
+    const struct run_result *first; /* the failed run that the summary explains */
     struct fix *fix;
-    GArray *known; /* guint64: seeds that failed, with the scenario or with a plan */
+    GArray *known; /* guint64: seeds that failed, with the scenario or with a plan. The seed of `first` leads */
     struct seed_counts counts;
     bool out_of_budget;
 
@@ -395,9 +395,12 @@ struct fix *fix_find(struct trials *trials, const struct experiment *experiment,
     if (!run_is_sound(experiment, first) || run_failed_expectation(experiment, first) == NULL)
         return NULL;
     g_autoptr(GArray) known = g_array_new(FALSE, FALSE, sizeof(guint64));
-    for (guint i = 0; i < experiment->results->len; i++)
-        if (run_failed_expectation(experiment, experiment->results->pdata[i]) != NULL)
-            g_array_append_val(known, ((const struct run_result *)experiment->results->pdata[i])->seed);
+    g_array_append_val(known, first->seed);
+    for (guint i = 0; i < experiment->results->len; i++) {
+        const struct run_result *run = experiment->results->pdata[i];
+        if (run != first && run_failed_expectation(experiment, run) != NULL)
+            g_array_append_val(known, run->seed);
+    }
     struct seed_counts own = {((const struct run_result *)experiment->results->pdata[0])->seed,
                               experiment->results->len, known->len};
     own = counts != NULL ? *counts : own;
