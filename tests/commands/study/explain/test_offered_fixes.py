@@ -24,7 +24,8 @@ if os.environ.get("FULL_SIZE"):
         "a setting of RabbitMQ": ([SHIPPED / "questions/partition-healed.yaml", "--set", "expect.lost=0"],
                                   {"cluster.partition-handling": "pause-minority"}),
         "timeouts that hide each other": (
-            [SHIPPED / "start-here/machine-dies.yaml", "--only", "passive-sync", "--set", "expect.on-time=99% within 2s"],
+            [SHIPPED / "start-here/machine-dies.yaml", "--only", "passive-sync", "--set", "expect.on-time=99% within 2s",
+             "--set", "producers.web.retry.wait=before-attempt", "--set", "consumers.worker.retry.wait=before-attempt"],
             {"cluster.detector.timeout": "200ms", "cluster.client-detector.timeout": "200ms", "producers.web.connect-timeout": "250ms",
              "consumers.worker.connect-timeout": "250ms"}),
     }
