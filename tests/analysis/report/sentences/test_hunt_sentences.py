@@ -60,8 +60,13 @@ def faults_of(run):
     return {fault["fault"]: fault["in_runs"] > 0 for fault in run["struck"].get("faults", [])}
 
 
+def checks_expectations(run):
+    """One run cannot decide 'lost: 0' without a guarantee. It still counts in a hunt if a fault met its messages."""
+    return all(one["tested"] or one["why"].endswith("allow a loss, and one run proves little") for one in run["expectations"])
+
+
 def counts_for_bound(run):
-    return all(faults_of(run).values()) and all(expectation["tested"] for expectation in run["expectations"])
+    return all(faults_of(run).values()) and checks_expectations(run)
 
 
 def setting(scenario, path):
@@ -99,7 +104,7 @@ def forgotten(hunt, match):
 def only_tested(hunt, match):
     """A run that passes has tested everything. After a failure or a missing fault, a run does not say whether it tested the guarantees."""
     passed = sum(run["verdict"] == "held" for run in hunt.runs)
-    decided = sum(all(expectation["tested"] for expectation in run["expectations"]) for run in hunt.runs)
+    decided = sum(map(checks_expectations, hunt.runs))
     assert passed <= int(match["hits"]) <= decided and int(match["hits"]) < int(match["seeds"]) == hunt.seeds
 
 
