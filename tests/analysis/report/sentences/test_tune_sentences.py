@@ -13,7 +13,9 @@ from sentences import assert_rounded, assert_sentences_are_true, vary_options
 pytestmark = pytest.mark.explains
 
 RUNS = 6
+OF_PUBLISHING = {"max-outage": "outage.publish.longest", "availability": "availability.publish.uptime"}
 NOUNS = {"the publishing outage": "outage.publish.longest", "publishing availability": "availability.publish.uptime",
+         "the longest outage": "outage.overall.longest", "availability": "availability.overall.uptime",
          "median confirm latency": "latency.confirm.p50", "the number of duplicates": "messages.duplicated"}
 AMOUNT = r"(?P<{0}>(?:at (?:least|most) )?[0-9.]+(?: ± [0-9.]+)?(?: (?:µs|ms|s|%))?(?: \([^)]*\))?)"
 DRAWBACKS = {"lost": "messages.lost_total", "duplicated": "messages.duplicated", "failed to publish": "messages.failed",
@@ -41,7 +43,8 @@ class Tuning:
     def __init__(self, crashq, rng):
         self.crashq, self.used, self.searched = crashq, set(), {}
         self.scenario, goal, varied = to_tune(rng)
-        self.stdout = crashq("tune", crashq.write("s.yaml", self.scenario), GOALS[goal], goal, *vary_options(varied), "--runs", RUNS, "--jobs", 1,
+        name = OF_PUBLISHING.get(goal, goal) if rng.random() < 0.3 else goal
+        self.stdout = crashq("tune", crashq.write("s.yaml", self.scenario), GOALS[goal], name, *vary_options(varied), "--runs", RUNS, "--jobs", 1,
                              "--out", "result", "--force", status=(0, 1, 3)).stdout
         self.result, self.count = crashq.result("result"), len(list(itertools.product(*varied.values())))
         self.measure, self.sign = self.result["tune"]["measure"], 1 if GOALS[goal] == "--minimize" else -1
@@ -98,7 +101,10 @@ def drawback(tuning, match):
     measure = DRAWBACKS[match["words"]]
     own, current = tuning.winner.centre(measure), tuning.current.centre(measure)
     assert measure != tuning.measure and own > 0
-    assert current > 0 if match["both"] else (own < current if measure.endswith("uptime") else own > current)
+    if match["reduced"]:  # the winner keeps a part of this harm
+        assert measure in ("messages.lost_total", "outage.processing") and own < current
+    else:
+        assert current > 0 if match["both"] else (own < current if measure.endswith("uptime") else own > current)
 
 
 def none_qualifies(tuning, match):
@@ -157,7 +163,8 @@ TEMPLATES = {
     best: rf"(?P<keep>keep the current settings: )?the best candidate is (?P<values>.*), with (?P<noun>{'|'.join(NOUNS)}) at {AMOUNT.format('own')}, "
           rf"(?:compared with|(?P<unclear>which is not clearly better than)) {AMOUNT.format('current')} for the current settings"
           r"(?P<fails>, which fail \(.*\))?(?P<untested>, where .*)?",
-    drawback: r"(?:the winner|(?P<both>both the current settings and the winner|both the winner and the current settings)) "
+    drawback: r"(?:the winner|(?P<reduced>the current settings)|"
+              r"(?P<both>both the current settings and the winner|both the winner and the current settings)) "
               rf"(?P<words>{'|'.join(DRAWBACKS)}) .*",
     none_qualifies: r"no candidate qualifies: (?P<failed>\d+) of (?P<count>\d+) failed(?:,(?: and)? (?P<excluded>\d+) (?:is|are) excluded)?"
                     r"(?:, and (?P<untested>\d+) could not be tested|\. Try other values(?P<relax>, or relax the expectations)?)",
