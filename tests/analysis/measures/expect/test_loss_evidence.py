@@ -28,7 +28,7 @@ def run(crashq, scenario, *options, status, command="run"):
 
 def advised(result):
     advice = next(one["advice"] for one in result["expectations"] if not one["tested"])
-    return shlex.split(advice[advice.index("--"):])
+    return shlex.split(advice[advice.index("--"):].split(". ")[0])
 
 
 @pytest.mark.parametrize("expect", [{"lost": 0}, {"lost": "0%"}, {"queues.q.lost": 0}, {"harm": {"outage": "any", "duplicates": "any"}}])
