@@ -158,6 +158,8 @@ def safe(seed):
     scenario = {"seed": seed, "duration": "60s", "drain": {"for": "10min"}, "cluster": {"nodes": 1 if replication == "none" else 3}, "queues": {"q": queue},
                 "producers": {"p": {"queue": "q", "rate": f"{rate:.2f}/s"}}, "consumers": {"w": consumer | ({"commit": "manual"} if profile == "kafka" else {})},
                 "faults": [fault | {"at": "10s"}] if fault else [], "expect": {"lost": 0, "completion.p50": "1min"}}
+    if profile == "nats":  # with slow jobs, the default of 30 s redelivers buffered messages until the workers are overloaded
+        queue["consumer-timeout"] = "10min"
     if profile == "rabbitmq-3.13":
         scenario["cluster"]["partition-handling"] = "pause-minority"
     if profile in ("nats", "rabbitmq-3.13") and fault and "power-off" in fault:  # neither waits for an fsync by default

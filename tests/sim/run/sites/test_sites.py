@@ -126,8 +126,8 @@ def test_generated_failovers_match_the_formulas(crashq, seed):
     assert lag <= result["rpo"] <= lag + 0.07
     repeated = rate * max(at % interval - lag, 0) if is_log else 0
     assert repeated - slack <= result["messages"]["duplicated"] <= repeated + 0.1 * rate + 2 * slack
-    repeating = repeated * 0.25 / rate  # one worker is left, and gets nothing new until it has repeated these
-    assert wait - 1 / rate <= stop(result) <= wait + repeating + (4 if is_log else 0.5)
+    first_poll = wait / 8  # one worker is left, and a partition can wait while it processes the backlog of the other one
+    assert wait - 1 / rate <= stop(result) <= wait + (4 + first_poll if is_log else 0.5)
 
 
 # ---- a switchover ----
