@@ -209,13 +209,13 @@ void mirroring_confirmed(struct recorder *recorder, const struct producer_record
 
 /* ---- the measures ---- */
 
-/* Without a promotion, a zero would hide that the first site has lost its data, or that nothing serves. */
+/* Without a failover, a zero would hide that the serving site has lost its data, or that nothing serves. */
 static bool is_measured(const struct recorder *recorder)
 {
     const struct mirroring *mirroring = recorder->mirroring;
     if (mirroring == NULL)
         return false;
-    for (uint32_t queue = 0; mirroring->promotion == 0 && queue < recorder->scenario->queue_count; queue++) {
+    for (uint32_t queue = 0; mirroring->failovers == 0 && queue < recorder->scenario->queue_count; queue++) {
         const struct message_counts *counts = &recorder->traffic[queue].counts;
         bool has_lost = counts->lost_total > counts->lost_by_rule || counts->forgotten + counts->erased > 0;
         if (has_lost || recorder->traffic[queue].outnumbered || service_is_down(recorder, queue))

@@ -59,6 +59,8 @@ char *unmirrored_words(const struct answer *answer)
     struct over_runs count = summary_over(answer->result, "messages.unmirrored");
     g_autofree char *rpo =
         entry_amount_words(answer->result, MEASURE_SECONDS, summary_over(answer->result, "rpo").most);
+    if (count.measured < answer->card.runs)
+        return NULL;
     if (count.most == 0 && summary_over(answer->result, "rpo").most == 0)
         return g_strdup("every confirmed message was mirrored (RPO 0)");
     if (count.most == 0)

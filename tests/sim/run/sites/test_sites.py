@@ -190,6 +190,12 @@ def test_the_rpo_is_unsure_if_nothing_took_over_a_destroyed_site(crashq):
     assert run(crashq, system(disaster(20, 35)[:1], expect={"rpo": "5s"}), status=3)["rpo"] is None
 
 
+def test_an_earlier_switchover_does_not_hide_a_destroyed_site(crashq):
+    faults = [SWITCHOVERS[0], {"at": "30s", "power-off": "zone west", "disk": "wipe"}]
+    result = run(crashq, system(faults, rate=5, expect={"rpo": "5s"}), status=3)
+    assert result["rpo"] is None and "RPO 0" not in result["text"]
+
+
 @pytest.mark.explains
 def test_no_fix_makes_a_failover_automatic(crashq):
     assert "promote-after" not in run(crashq, system(disaster(20, 35), expect={"rto": "10s"}), status=1)["text"]
