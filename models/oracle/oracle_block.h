@@ -322,7 +322,8 @@ static inline bool queue_awaits_site(const struct queue_state *state)
     return state->promotion > promotion_of_term(state->epoch);
 }
 
-/* A site that has lost all its replicas elects no leader, because that would erase those of the other site. */
+/* Whether the site that should lead has lost all its data. The oracle then demands no leader, because an empty leader
+ * would erase the other site's copy. */
 static inline bool queue_site_is_empty(const struct oracle *oracle, const struct queue_state *state)
 {
     node_set site = site_nodes(oracle->config.standby, site_of_promotion(state->promotion));
