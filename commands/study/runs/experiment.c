@@ -11,6 +11,7 @@
 #include "models/base/units.h"
 #include "sim/run/simulator.h"
 #include "sim/scenario/load.h"
+#include "sim/scenario/sites.h"
 #include "sim/world/suspicion.h"
 
 double result_value(const struct run_result *result, const char *path)
@@ -190,9 +191,28 @@ static char *vacuous_real_run(const struct experiment *experiment)
     return NULL;
 }
 
+/* A switchover waits for the other site, so it can be ordered and never take place. */
+static bool switchover_is_stuck(const struct experiment *experiment, guint index)
+{
+    const struct scenario *scenario = experiment->scenario;
+    const struct scenario_fault *fault = &scenario->faults[index];
+    if (!fault_promotes(fault) || fault->forced || !scenario_has_standby(scenario))
+        return false;
+    const char *path = (fault->target.nodes & scenario->standby.nodes) != 0 ? "sites.takeover" : "sites.failback";
+    for (guint i = 0; i < experiment->results->len; i++)
+        if (result_value(result_at(experiment, i), path) < (double)scenario->duration_ns / (double)NS_PER_S)
+            return false;
+    return true;
+}
+
 static char *vacuous_fault(const struct experiment *experiment)
 {
     int fault = experiment_missed_fault(experiment);
+    for (guint i = 0; fault < 0 && i < experiment->scenario->fault_count; i++)
+        if (switchover_is_stuck(experiment, i))
+            return g_strdup_printf("the switchover '%s' did not finish during the load. It waits until every replica "
+                                   "of the other site follows, unless it has 'force: true'",
+                                   experiment->scenario->faults[i].name);
     if (fault < 0)
         return experiment_met_no_job(experiment) ? g_strdup("the faults met no job") : vacuous_real_run(experiment);
     g_autofree char *reason = skipped_text(experiment, (guint)fault);

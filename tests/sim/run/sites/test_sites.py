@@ -196,6 +196,14 @@ def test_an_earlier_switchover_does_not_hide_a_destroyed_site(crashq):
     assert result["rpo"] is None and "RPO 0" not in result["text"]
 
 
+@pytest.mark.parametrize("heal", ["none", "all"])
+@pytest.mark.parametrize("node, at", [("n5", "10s"), ("n2", "30s")])
+def test_a_switchover_that_never_finishes_passes_no_limit(crashq, heal, node, at):
+    faults = [{"at": at, "power-off": node}, *SWITCHOVERS[:1 if node == "n5" else 2]]
+    result = run(crashq, system(faults, rate=5, expect={"rto": "5s", "rpo": "0s"}, drain={"heal": heal}), status=3)
+    assert "did not finish during the load" in result["text"]
+
+
 @pytest.mark.explains
 def test_no_fix_makes_a_failover_automatic(crashq):
     assert "promote-after" not in run(crashq, system(disaster(20, 35), expect={"rto": "10s"}), status=1)["text"]
